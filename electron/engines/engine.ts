@@ -15,25 +15,29 @@ import type { NodeAccess } from './node-access.ts';
 import type { NetworkSpec, NodeSpec } from './specs.ts';
 import type { EngineTraits } from './traits.ts';
 
-/** Seconds that a node has to shut down its daemons. Most need less than one, some on a busy machine more than five. */
+/**
+ * Seconds that a node gets to shut down its daemons before it is killed. Most nodes need less than one second, but on a
+ * busy machine some need more than five.
+ */
 export const graceSeconds = 10;
 
+/** The input from which an engine builds or imports an image. */
 export interface ImageSource {
   /** Full tag, e.g. `quorate/ovn:3f2a9c81`. */
   readonly tag: string;
-  /** Tar of a build context with a plain Dockerfile, or of a root file system. */
+  /** A tar archive of either a build context with a plain Dockerfile or a root file system. */
   readonly tar: NodeJS.ReadableStream;
 }
 
-/** What a virtual machine needs of a container image. */
+/** The parts of a container image that are needed to boot a virtual machine from it. */
 export interface ImageFiles {
-  /** Changes with the content. */
+  /** The image id, which changes whenever the content does. */
   readonly id: string;
-  /** Of its programs, e.g. `amd64`. An engine on another machine can have another one than this computer. */
+  /** The CPU architecture of the image, e.g. `amd64`. For a remote engine it can differ from that of this computer. */
   readonly architecture: string;
   /** The OCI image configuration: `Env`, `Entrypoint`, `Cmd` and so on. */
   readonly config: object;
-  /** Writes all files as a tar. */
+  /** Writes the image's root file system to `target` as a tar archive. */
   writeTo(target: NodeJS.WritableStream, signal: AbortSignal): Promise<void>;
 }
 
@@ -49,35 +53,41 @@ export interface EngineImages {
   remove(tag: string): Promise<void>;
   /** All images named `quorate/…`. */
   list(): Promise<readonly FoundImage[]>;
-  /** Only container engines have this. @throws LabError 'image/unavailable' */
+  /**
+   * Gives access to the contents of an image. Only container engines implement it.
+   * @throws LabError 'image/unavailable'
+   */
   files?(tag: string): Promise<ImageFiles>;
-  /** Makes what nodes with `NodeSpec.vm` start from, of an image in the container engine. */
+  /** Converts an image in the container engine into the disk from which nodes with `NodeSpec.vm` boot. */
   prepareDisk?(tag: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void>;
 }
 
+/** The networks of an engine. */
 export interface EngineNetworks {
   /** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
   create(spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork>;
   remove(name: string): Promise<void>;
   /** Subnets of all the engine's networks, also those that Quorate did not create. */
   subnets(): Promise<readonly { readonly subnet: string; readonly name: string }[]>;
-  /** The networks of all labs, in one request. Only `Engine.list` has all their `links`. */
+  /**
+   * Lists the networks of all labs in one request. Their `links` can be incomplete; `Engine.list` returns all of them.
+   */
   list(): Promise<readonly FoundNetwork[]>;
   /**
-   * The frames from and to a node, before faults of links act, until the stream is destroyed. It has the format of
-   * `commands/demux.ts`: pcap as stdout, and as stderr the running total of `N packets dropped by switch`. Only virtual
-   * machines have this.
+   * Captures the Ethernet frames from and to a node, before link faults are applied, until the stream is destroyed. The
+   * stream is multiplexed as in `commands/demux.ts`: stdout carries pcap data, and stderr the running total
+   * `N packets dropped by switch`. Only the engine for virtual machines implements it.
    */
   tap?(network: string, node: string): Promise<Readable | undefined>;
 }
 
-/** The life of nodes, from outside. */
+/** Lifecycle operations on nodes. */
 export interface EngineNodes {
   /** Creates a node without starting it. Returns its id. @throws LabError 'engine/conflict' */
   create(spec: NodeSpec, signal: AbortSignal): Promise<string>;
   /**
-   * Resolves when the first process runs. Starting a running node succeeds.
-   * @param onCommand gets the further calls that give the node its faults of links again
+   * Starts a node and resolves when its first process runs. Starting a running node succeeds.
+   * @param onCommand is notified of the additional engine calls that reapply the node's link faults
    */
   start(id: string, onCommand?: LinkWork['onCommand']): Promise<void>;
   /** SIGTERM, then SIGKILL after `graceSeconds`. */
@@ -94,7 +104,8 @@ export interface EngineNodes {
   connect(id: string, network: string, address: string): Promise<void>;
   disconnect(id: string, network: string): Promise<void>;
   /**
-   * Only engines with both kinds of nodes have this.
+   * Checks that the engine can run virtual machines. Only engines that run both containers and virtual machines
+   * implement it.
    * @throws LabError 'input/invalid' if it cannot run virtual machines
    */
   checkMachines?(): Promise<void>;
@@ -107,53 +118,60 @@ export interface EngineVolumes {
   remove(name: string): Promise<void>;
 }
 
+/** Stores the disks and volumes of a lab's nodes as named snapshots. */
 export interface EngineSnapshots {
   /**
-   * Begins a snapshot and stores `record`, which only the caller reads.
+   * Begins a snapshot and stores `record`, which is opaque to the engine.
    * @throws LabError 'engine/conflict' when the name is taken
    */
   begin(snapshot: SnapshotId, record: string): Promise<void>;
   /** Saves the disk and the volumes of a node in any state. Its memory is not saved. */
   save(id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void>;
   /**
-   * Snapshots of one lab or of all, including labs that no longer exist.
-   * @param options `measure`: also try to measure their volumes, which can take long. `onlyRecords`: `saved` may stay
+   * Lists the snapshots of one lab or of all labs, including labs that no longer exist.
+   * @param options `measure`: also try to measure their volumes, which can be slow. `onlyRecords`: `saved` may stay
    *   empty, which is faster
    */
   list(
     lab?: string,
     options?: { readonly measure?: boolean; readonly onlyRecords?: boolean },
   ): Promise<readonly FoundSnapshot[]>;
-  /** Nodes that were restored from it keep their disks. */
+  /** Removes a snapshot. Nodes that were restored from it keep their disks. */
   remove(snapshot: SnapshotId): Promise<void>;
   /**
-   * Records that an operation has started, or with null that it has finished. The record is a volume of the lab and
-   * removed with it.
+   * Records that a snapshot operation has started or, with null, that it has finished. The marker is a volume of the
+   * lab and is removed with the lab.
    */
   note(snapshot: SnapshotId, work: SnapshotWork | null): Promise<void>;
 }
 
-/** What exists, and when that changes. */
+/** The read-only part of an engine: its health, the nodes and networks that exist, and their events. */
 export interface LabListing {
   health(): Promise<EngineHealth>;
   /**
-   * Everything with Quorate's labels, of one lab or of all. Does not throw for an unreachable engine: see `missing`.
+   * Lists the nodes and networks that have Quorate's labels, for one lab or all labs. An unreachable engine is reported
+   * in `missing` instead of by an exception.
    */
   list(lab?: string): Promise<Found>;
   /**
-   * The current state of one node; null when it is gone or is not a node of Quorate.
+   * Returns the current state of one node, or null if it is gone or was not created by Quorate.
    * @throws LabError 'engine/unreachable'
    */
   look(id: string): Promise<FoundNode | null>;
-  /** Events of nodes and networks with Quorate's labels, until the signal fires or the connection ends (`onEnd`). */
+  /**
+   * Subscribes to the events of nodes and networks that have Quorate's labels, until the signal aborts or the
+   * connection closes (`onEnd`).
+   */
   events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void>;
 }
 
 /**
- * What labs run on. It knows nodes and networks, but no products, and never changes objects without Quorate's labels.
- * Every call has a deadline or takes a signal. Errors are LabErrors `engine/*`. Removing something that does not exist
- * succeeds. A method is optional if only one kind of engine has a use for it. `traits.lacks` is something else: what an
- * engine could do, but not as it is set up.
+ * A runtime on which labs run: Docker, Podman, Incus, LXD or QEMU. An engine knows nodes and networks but no products,
+ * and never changes objects that lack Quorate's labels.
+ * Every call has a deadline or takes a signal, and fails with a LabError `engine/*`. Removing an object that does not
+ * exist succeeds.
+ * A method is optional if it applies to only one kind of engine. In contrast, `traits.lacks` lists features that the
+ * engine could offer but does not in its present configuration.
  */
 export interface Engine extends LabListing, NodeAccess {
   readonly traits: EngineTraits;
@@ -169,23 +187,30 @@ export interface Engine extends LabListing, NodeAccess {
 
 /** Container engines other than the default one. */
 export interface Alternatives {
-  /** Those that respond, best first. */
+  /** The engines that respond, in order of preference. */
   readonly others: readonly Engine[];
-  /** If Docker is installed but cannot be used, the command that changes this, in backticks. */
+  /** If Docker is installed but unusable, the command that repairs it, in backticks. */
   readonly dockerFix: string | null;
 }
 
-/** All engines in use. They are read together. What creates or changes a lab takes that lab's own engine. */
+/**
+ * All engines in use, merged for reading. Code that creates or changes a lab gets that lab's own engine from
+ * `getByTarget` or `getForLab`.
+ */
 export interface Engines extends LabListing, NodeAccess {
   readonly networks: Pick<EngineNetworks, 'subnets' | 'list'>;
   readonly snapshots: Pick<EngineSnapshots, 'list'>;
   /**
-   * The engine of a target (`EngineTarget.name`), by default the one that was found first. Connects to it if necessary.
+   * Returns the engine of a target (`EngineTarget.name`), by default the one that was discovered first. Connects to it
+   * if necessary.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
   at(target?: string): Promise<Engine>;
-  /** What could run a lab that the default engine cannot. Nothing if the user has chosen that engine. */
+  /**
+   * Finds other engines that could run a lab which the default engine cannot. Finds none if the user chose the default
+   * engine explicitly.
+   */
   alternatives(): Promise<Alternatives>;
-  /** The engine that has this lab or its snapshots; the default one if there is no such lab. */
+  /** Returns the engine that has this lab or its snapshots, or the default engine if there is no such lab. */
   of(lab: string): Promise<Engine>;
 }

@@ -2,6 +2,7 @@ import type { LinkState } from '../../shared/model/link.ts';
 import type { NodeState } from '../../shared/model/node.ts';
 import type { Millis } from '../../shared/model/observed.ts';
 
+/** A node as its engine reports it, with its state, labels and network attachments. */
 export interface FoundNode {
   readonly id: string;
   readonly name: string;
@@ -9,25 +10,25 @@ export interface FoundNode {
   readonly node: string;
   readonly state: NodeState;
   readonly since: Millis | null;
-  /** Of a stopped node, if its engine does not know `since`. */
+  /** When a stopped node was last started. Set if its engine does not know `since`. */
   readonly lastStartedAt?: Millis | null;
   readonly exitCode: number | null;
   readonly createdAt: Millis;
   readonly memoryMiB: number;
   readonly labels: Readonly<Record<string, string>>;
-  /** `EngineTraits.timeoutFactor` of its engine, for those who watch the node. Default 1. */
+  /** The `EngineTraits.timeoutFactor` of the node's engine, by which observers scale their timeouts. Default 1. */
   readonly timeoutFactor?: number;
-  /** Only set while several engines are in use. */
+  /** The engine target that the node runs on. Only set while several engines are in use. */
   readonly place?: TargetInUse;
-  /** The member of a cluster that it runs on, e.g. `m2`. Missing if the engine is a single machine. */
+  /** The member of an Incus or LXD cluster that hosts the node, e.g. `m2`. Absent if the engine is a single machine. */
   readonly host?: string;
-  /** Its current networks and its address in each, also while it is stopped. */
+  /** The networks that the node is attached to and its address in each, even while it is stopped. */
   readonly attached: readonly { readonly network: string; readonly address: string }[];
-  /** The Ethernet address of its interface in each network. Only containers that run have this. */
+  /** The MAC address of the node's interface in each network. Only set for running containers. */
   readonly macs?: Readonly<Record<string, string>>;
 }
 
-/** Where a lab runs. */
+/** The engine target on which a lab runs. */
 export interface TargetInUse {
   /** `EngineTarget.name`, e.g. `podman`. */
   readonly name: string;
@@ -35,21 +36,22 @@ export interface TargetInUse {
   readonly cli: string | null;
 }
 
+/** A network of a lab as its engine reports it. */
 export interface FoundNetwork {
   readonly id: string;
   readonly name: string;
   readonly lab: string;
   readonly subnet: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** The faults of `EngineLinks` that act now. Missing if there are none. */
+  /** The link faults (see `EngineLinks`) that are in effect. Absent if there are none. */
   readonly links?: readonly LinkState[];
   /** See `FoundNode.place`. */
   readonly place?: TargetInUse;
 }
 
 /**
- * The result of a listing. `missing` says why an engine could not be asked, since an unreachable engine is not an empty
- * one.
+ * The nodes and networks that a listing returned. `missing` holds the reason for each engine that could not be queried,
+ * so that an unreachable engine is not mistaken for an empty one.
  */
 export interface Found {
   readonly nodes: readonly FoundNode[];
@@ -57,14 +59,16 @@ export interface Found {
   readonly missing: readonly string[];
 }
 
+/** A change to a node or network, as reported by its engine. */
 export interface EngineEvent {
   readonly at: Millis;
   readonly kind: 'node' | 'network';
   /**
-   * `create` `start` `die` `kill` `stop` `pause` `unpause` `destroy` `oom` `connect` `disconnect`. The last two are
-   * events of the node (kind `node`) and also occur each time it starts and ends. `unreachable` and `reachable`: the
-   * host of a node was lost or is back. `links` (kind `network`): the faults of the lab may have changed; `name` and
-   * `id` can be those of a sidecar. Podman reports no `stop`, and no `create` or `destroy` of networks.
+   * One of `create`, `start`, `die`, `kill`, `stop`, `pause`, `unpause`, `destroy`, `oom`, or:
+   * - `connect`, `disconnect` (kind `node`): also emitted each time the node starts and exits.
+   * - `unreachable`, `reachable`: the host of a node was lost or is back.
+   * - `links` (kind `network`): the lab's link faults may have changed; `name` and `id` can be those of a sidecar.
+   * Podman reports no `stop`, and no `create` or `destroy` for networks.
    */
   readonly action: string;
   readonly lab: string;
@@ -78,10 +82,14 @@ export interface EngineEvent {
 export interface FoundImage {
   /** E.g. `quorate/ovn:3f2a9c81`. */
   readonly tag: string;
-  /** Names of all containers and snapshots based on it, running or not, also those that Quorate did not create. */
+  /**
+   * The names of all containers and snapshots based on the image, running or not, including those that Quorate did not
+   * create.
+   */
   readonly usedBy: readonly string[];
 }
 
+/** Identifies a snapshot. */
 export interface SnapshotId {
   readonly lab: string;
   /** Unique in its lab. */
@@ -91,11 +99,14 @@ export interface SnapshotId {
 /** An operation that moves data between a lab and a snapshot. */
 export type SnapshotWork = 'take' | 'restore';
 
-/** A snapshot as the engine holds it. */
+/** A snapshot as the engine stores it. */
 export interface FoundSnapshot extends SnapshotId {
   /** The text passed to `snapshots.begin`; null if only parts of the snapshot are left. */
   readonly record: string | null;
-  /** Saved nodes, with the disk space that each one uses. With `unmeasured`, their volumes use more than that. */
+  /**
+   * The saved nodes, with the disk space that each uses. `unmeasured` means that `bytes` leaves out volumes that were
+   * not measured.
+   */
   readonly saved: readonly { readonly node: string; readonly bytes: number; readonly unmeasured?: true }[];
   /** The operation that has started and not finished. */
   readonly underWay: SnapshotWork | null;

@@ -1,20 +1,26 @@
 import type { LabRequest } from '../../shared/model/request.ts';
 
-/** Labels of containers, networks, volumes and images. They are the only place where Quorate stores what a lab is. */
+/**
+ * The keys of the labels that Quorate sets on containers, networks, volumes and images. These labels are the only
+ * persistent record of a lab.
+ */
 export const label = {
   lab: 'io.quorate.lab',
   recipe: 'io.quorate.recipe',
   node: 'io.quorate.node',
-  /** Of a network e.g. `mgmt`; of a node `node`, or e.g. `balancer` if it is not a member of the cluster. */
+  /**
+   * On a network: its role, e.g. `mgmt`. On a node: `node` for a cluster member, or an auxiliary role such as
+   * `balancer`.
+   */
   role: 'io.quorate.role',
   /** The LabRequest as JSON. */
   spec: 'io.quorate.spec',
   /**
-   * Of a network, if the recipe is a folder: JSON with the `text` of its recipe.yaml, and the digests that make its
-   * hash with it.
+   * On a network, if the recipe comes from a recipe folder: JSON with the `text` of recipe.yaml and the digests from
+   * which, together with that text, the recipe's hash is computed.
    */
   recipeFile: 'io.quorate.recipe-file',
-  /** Of a network: who deployed the lab, e.g. `anna@laptop`. Missing on labs of earlier versions. */
+  /** On a network: who deployed the lab, e.g. `anna@laptop`. Absent on labs deployed by earlier versions. */
   owner: 'io.quorate.owner',
   /** Addresses by network name as JSON, e.g. `{"a-mgmt":"172.28.0.11"}`. Reconnecting a node restores them. */
   addresses: 'io.quorate.addresses',
@@ -24,7 +30,7 @@ export const label = {
   added: 'io.quorate.added',
   /** `yes` on a node whose container was recreated with the data of the previous one. */
   again: 'io.quorate.again',
-  /** Name and lab of a snapshot, on all its parts. These have no `lab` label, since they outlive the lab. */
+  /** On every part of a snapshot: its name and its lab. These parts have no `lab` label, since they outlive the lab. */
   snapshot: 'io.quorate.snapshot',
   snapshotOf: 'io.quorate.snapshot-of',
   /** The record of a snapshot, on the one volume that represents it. */
@@ -37,11 +43,11 @@ export const label = {
   image: 'io.quorate.image',
   /** `yes` on a restored node that was not running when its snapshot was taken, and so is not started. */
   idle: 'io.quorate.idle',
-  /** The image, on a container that only exists while the files of that image are exported. */
+  /** On the temporary container through which an image's files are exported: the tag of that image. */
   exported: 'io.quorate.exported',
   /**
-   * What a sidecar is for, e.g. `links`, and its lab. It has `node` but no `lab` label, so that no version takes it for
-   * a node.
+   * On a sidecar: its purpose, e.g. `links`, and its lab. A sidecar has the `node` label but no `lab` label, so that no
+   * version of Quorate mistakes it for a node.
    */
   sidecar: 'io.quorate.sidecar',
   sidecarOf: 'io.quorate.sidecar-of',
@@ -53,13 +59,15 @@ export const label = {
 
 const labelVersion = '1';
 
-/** The role of a node that is not a member of the cluster, e.g. `balancer`; null for a member. */
+/** Returns the role of an auxiliary node (one that is not a cluster member), e.g. `balancer`, or null for a member. */
 export function auxiliaryRole(labels: Readonly<Record<string, string>>): string | null {
   const role = labels[label.role] ?? 'node';
   return role === 'node' ? null : role;
 }
 
-/** Labels of an object of a lab. Those of Compose let other tools group the objects. */
+/**
+ * Builds the labels for a node or network of a lab. The Docker Compose labels let other tools group the lab's objects.
+ */
 export function labLabels(request: LabRequest, part: { node?: string; role: string }): Record<string, string> {
   return {
     [label.lab]: request.name,
@@ -72,7 +80,10 @@ export function labLabels(request: LabRequest, part: { node?: string; role: stri
   };
 }
 
-/** The addresses of a node by network name. Empty if its label is missing or unreadable. */
+/**
+ * Parses a node's addresses, keyed by network name, from its labels. Returns an empty object if the label is missing or
+ * malformed.
+ */
 export function addressesIn(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   try {
     const value: unknown = JSON.parse(labels[label.addresses] ?? '{}');

@@ -9,20 +9,23 @@ import { label, addressesIn } from './labels.ts';
 import type { Attached } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
-/** `SidecarSpec.purpose` of the sidecars that run `resources/images/net/root/usr/local/bin/quorate-links`. */
+/**
+ * The `SidecarSpec.purpose` of the sidecars that inject link faults (loss, delay, rate limits) between nodes. They run
+ * `resources/images/net/root/usr/local/bin/quorate-links`, whose command line and handshake this module implements.
+ */
 export const linksPurpose = 'links';
 
-/** Milliseconds until the program has to say that its faults act. */
-const readyTimeout = 30_000;
+/** How long `quorate-links` has to report that its faults are in effect. */
+const readyTimeoutMs = 30_000;
 
 /**
- * Whether the sender applies a fault. Frames can only be held back there, and tunnels of a userspace datapath pass all
- * rules of a receiver. The receiver applies the other faults.
+ * Checks whether a fault is applied on the sending node rather than the receiving one. Frames can only be delayed or
+ * throttled at the sender, and the tunnels of a userspace datapath bypass all firewall rules at the receiver.
  */
 const isAtSender = ({ delayMs, rateKbit, network }: LabLink): boolean =>
   delayMs > 0 || rateKbit !== undefined || network === 'underlay';
 
-/** The node whose sidecar applies a fault. */
+/** Returns the name of the node whose sidecar applies a fault. */
 export const holderOf = (link: LabLink): string => (isAtSender(link) ? link.from : link.to);
 
 const storedLinks = v.pipe(
@@ -31,22 +34,25 @@ const storedLinks = v.pipe(
   v.array(v.object({ ...linkInput.entries, network: v.string(), until: v.optional(v.number()) })),
 );
 
-/** The faults that an engine keeps as JSON. Null if the text is something else. */
+/** Parses the link faults that an engine stores as JSON. Returns null if the text is missing or malformed. */
 export function readStoredLinks(text: string | undefined): readonly LabLink[] | null {
   const links = v.safeParse(storedLinks, text);
   return links.success ? (links.output as LabLink[]) : null;
 }
 
-/** The faults that have not ended. */
+/** Returns the faults that have not expired. */
 export const lasting = (links: readonly LabLink[], now = Date.now()): readonly LabLink[] =>
   links.filter(({ until = Infinity }) => until > now);
 
-/** What a sidecar runs for the faults of its node. @throws LabError 'input/invalid' if a peer has no address */
+/**
+ * Builds the `quorate-links` command for the faults of one node, and lists the capabilities that its sidecar needs.
+ * @throws LabError 'input/invalid' if a peer has no address
+ */
 export function linkProgram(
   links: readonly LabLink[],
   lab: Pick<Found, 'nodes' | 'networks'>,
 ): Pick<SidecarSpec, 'command' | 'needs'> {
-  const addressOf = (name: string, role: string) => {
+  const getPeerAddress = (name: string, role: string) => {
     const peer = lab.nodes.find((one) => one.node === name);
     const network = lab.networks.find(({ labels }) => labels[label.role] === role);
     const address = peer && addressesIn(peer.labels)[network?.name ?? ''];
@@ -55,7 +61,7 @@ export function linkProgram(
   };
   const faults = links.map((link) => {
     const { from, to, network, loss, delayMs: delay, jitterMs: jitter, rateKbit: rate, port, until } = link;
-    const peer = isAtSender(link) ? `to=${addressOf(to, network)}` : `from=${addressOf(from, network)}`;
+    const peer = isAtSender(link) ? `to=${getPeerAddress(to, network)}` : `from=${getPeerAddress(from, network)}`;
     const values = Object.entries({ loss, delay, jitter, rate, port, until }).filter(([, value = 0]) => value !== 0);
     return [peer, ...values.map(([name, value]) => `${name}=${value}`)].join(',');
   });
@@ -66,8 +72,9 @@ export function linkProgram(
 }
 
 /**
- * Waits until the faults act, and tells the program the time.
- * @throws LabError 'engine/refused' with its output
+ * Waits until `quorate-links` prints `ready`, which means that its faults are in effect, and then sends it the current
+ * time.
+ * @throws LabError 'engine/refused' with the program's output
  */
 export function untilReady(program: Attached, node: string, links: readonly LabLink[]): Promise<void> {
   let output = '';
@@ -87,22 +94,25 @@ export function untilReady(program: Attached, node: string, links: readonly LabL
     program.onError(read);
     program.onEnd(() => reject(failure(`The faults of ${node} could not be applied.`, { fix })));
   });
-  return withTimeout(ready, readyTimeout, () =>
-    failure(`The faults of ${node} did not begin within ${readyTimeout / 1000} s.`),
+  return withTimeout(ready, readyTimeoutMs, () =>
+    failure(`The faults of ${node} did not begin within ${readyTimeoutMs / 1000} s.`),
   );
 }
 
-/** The networks with those of their lab's faults that last, and whose nodes exist. */
+/**
+ * Returns the networks with their link faults filled in. Expired faults and those of nodes that no longer exist are
+ * left out.
+ */
 export function withHeldLinks(
   { networks, nodes }: Pick<Found, 'networks' | 'nodes'>,
-  held: readonly { readonly lab: string; readonly links: readonly LabLink[] }[],
+  storedFaults: readonly { readonly lab: string; readonly links: readonly LabLink[] }[],
 ): Found['networks'] {
-  if (held.length === 0) return networks;
+  if (storedFaults.length === 0) return networks;
   return networks.map((network) => {
     const { lab, labels } = network;
     const names = new Set(nodes.filter((node) => node.lab === lab).map(({ node }) => node));
-    const ofLab = held.filter((one) => one.lab === lab).flatMap(({ links }) => lasting(links));
-    const between = sortedLinks(ofLab).filter(({ from, to }) => names.has(from) && names.has(to));
-    return networkWith(network, linksIn(between, labels[label.role] ?? ''));
+    const labFaults = storedFaults.filter((one) => one.lab === lab).flatMap(({ links }) => lasting(links));
+    const activeFaults = sortedLinks(labFaults).filter(({ from, to }) => names.has(from) && names.has(to));
+    return networkWith(network, linksIn(activeFaults, labels[label.role] ?? ''));
   });
 }

@@ -7,71 +7,71 @@ import { label } from './labels.ts';
 import type { Attached } from './node-access.ts';
 import type { SidecarSpec } from './specs.ts';
 
-/** What an engine needs while it changes links. */
+/** The options of an operation that changes link faults. */
 export interface LinkWork {
-  /** Cancels a change that has not begun. One that has is completed. */
+  /** Cancels a change that has not started yet. A change that has started runs to completion. */
   readonly signal: AbortSignal;
   /** Returns the tag of the image `net`, and builds it if necessary. Only needed, and only called, for new faults. */
   readonly image?: () => Promise<string>;
-  /** Called for each call of the engine when it begins, with the line that does the same. */
+  /** Called as each engine call starts, with the equivalent shell command and a promise of the call's completion. */
   readonly onCommand?: (line: string, done: Promise<unknown>) => void;
 }
 
-/** Gets the current faults of a lab, and returns the wanted ones. It can be called more than once. */
-export type LinkEdit = (now: readonly LabLink[]) => readonly LabLink[];
+/** Maps the current link faults of a lab to the desired ones. It can be called more than once. */
+export type LinkEdit = (current: readonly LabLink[]) => readonly LabLink[];
 
 /**
- * Faults of the links between nodes. Those that act are in `FoundNetwork.links`, and each change is an event of kind
- * `network`.
+ * Injects faults (loss, delay, rate limits) into the links between nodes. Active faults appear in `FoundNetwork.links`,
+ * and each change emits an event of kind `network`.
  */
 export interface EngineLinks {
   /**
-   * Replaces the faults of a lab, and resolves when all act. Changes of one lab take turns, also between processes. A
-   * fault of a stopped node acts again when `EngineNodes.start` starts it.
-   * @returns the faults afterwards
-   * @throws LabError 'engine/refused' if its kernel lacks something | 'engine/*'
+   * Replaces the faults of a lab and resolves when all are in effect. Changes to one lab are serialised, even across
+   * processes. The faults of a stopped node are reapplied by `EngineNodes.start`.
+   * @returns the faults after the change
+   * @throws LabError 'engine/refused' if the kernel lacks a required feature | 'engine/*'
    */
   change(lab: string, edit: LinkEdit, work: LinkWork): Promise<readonly LabLink[]>;
   /**
-   * The lines that `change` would report now. Changes nothing.
+   * Returns the shell commands that `change` would report, without changing anything.
    * @param image tag of the image `net`
    * @throws as `change`
    */
   lines(lab: string, edit: LinkEdit, image: string): Promise<readonly string[]>;
   /**
-   * Tries what sidecars need of the kernel. Missing if that cannot be done without a node.
+   * Tests the kernel features that sidecars need. Absent if the engine cannot test them without a node.
    * @param image tag of the image `net`, which has to exist
    */
   check?(image: string): Promise<readonly KernelCheck[]>;
 }
 
-/** The faults in the listing of one lab. */
+/** Returns the link faults in the listing of one lab. */
 export const linksFound = ({ networks }: Pick<Found, 'networks'>): readonly LabLink[] =>
   labLinks({ networks: networks.map((network) => ({ ...network, role: network.labels[label.role] ?? '' })) });
 
-/** Milliseconds that another change of the same lab can take. */
-const turnTimeout = 180_000;
+/** How long to wait for another change to the same lab's links. */
+const lockTimeoutMs = 180_000;
 
 /**
- * Does work while no other caller on this machine changes the links of this lab.
+ * Runs `work` under a machine-wide lock on the link faults of a lab.
  * @throws LabError 'lab/busy' | 'cancelled'
  */
 export function linksInTurn<T>(lab: string, signal: AbortSignal | null, work: () => Promise<T>): Promise<T> {
   const tooLong = () => new LabError('lab/busy', `Another change of the links of ${lab} does not end.`);
   const begin = () => (signal?.aborted === true ? Promise.reject(new LabError('cancelled', 'Cancelled.')) : work());
-  return withProcessLock(`links of ${lab}`, begin, { limit: turnTimeout, tooLong });
+  return withProcessLock(`links of ${lab}`, begin, { limit: lockTimeoutMs, tooLong });
 }
 
 /**
- * Programs of the image `net` in the network of a node. Docker and Podman run each in a container, which is removed
- * with its node.
+ * Runs sidecars: programs from the image `net` that share the network namespace of a node. Docker and Podman run each
+ * in its own container, which is removed with the node.
  */
 export interface EngineSidecars {
   /**
-   * Starts one, with its streams. It is removed when its command ends, at `kill()`, and when the signal fires. Its
-   * input ends if this process dies, so the command should end with its input. It stays in the old network if the node
-   * stops or restarts.
-   * @throws LabError 'node/not-running' | 'input/invalid' if the engine has none (`EngineTraits.hasSidecars`) |
+   * Starts a sidecar and attaches to its streams. The sidecar is removed when its command exits, on `kill()`, or when
+   * the signal aborts. Its stdin closes if this process dies, so the command should exit at the end of its input. If
+   * the node stops or restarts, the sidecar stays in the old network namespace.
+   * @throws LabError 'node/not-running' | 'input/invalid' if the engine has no sidecars (`EngineTraits.hasSidecars`) |
    *   'engine/*'
    */
   run(spec: SidecarSpec, signal: AbortSignal): Promise<Attached>;
@@ -80,7 +80,10 @@ export interface EngineSidecars {
   remove(name: string): Promise<void>;
 }
 
-/** For engines whose nodes share their network with nothing. @param nodes e.g. `Virtual machines` */
+/**
+ * Creates the `EngineSidecars` of an engine whose nodes cannot share their network namespace. It refuses to run any.
+ * @param nodes names the kind of node in the error message, e.g. `Virtual machines`
+ */
 export const noSidecars = (nodes: string): EngineSidecars => ({
   run: () =>
     Promise.reject(

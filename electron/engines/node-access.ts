@@ -3,13 +3,14 @@ import type { FileEnd } from '../lib/file-end.ts';
 /** The exit code of a program that got SIGKILL. */
 export const killedCode = 137;
 
+/** The outcome of a command that ran to completion in a node. */
 export interface ExecResult {
   /** Exit code of the command; 124 or 137 with `timedOut` when it was killed at its deadline. */
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
   readonly timedOut: boolean;
-  /** It has failed, and meanwhile the kernel has killed it or another program of the node for memory. */
+  /** Set if the command failed and the kernel's OOM killer killed it, or another process of the node, while it ran. */
   readonly outOfMemory?: true;
 }
 
@@ -18,14 +19,14 @@ export interface ExecOptions {
   readonly timeout: number;
   readonly signal?: AbortSignal;
   readonly stdin?: string;
-  /** In addition to the variables of the node. */
+  /** Variables to set in addition to those of the node. */
   readonly environment?: Readonly<Record<string, string>>;
   /**
-   * The command only reads, and the caller follows the node's state. If the node has just been paused, it times out
-   * instead of being refused.
+   * Marks a read-only command whose caller tracks the node's state. If the node has just been paused, such a command
+   * times out instead of being refused.
    */
   readonly isPoll?: boolean;
-  /** Characters that are kept of each stream; by default 16 Mi. */
+  /** The maximum number of characters retained from each stream; by default 16 Mi. */
   readonly outputLimit?: number;
   /** Called with each chunk of stdout and stderr as it arrives. */
   readonly onOutput?: (text: string) => void;
@@ -33,7 +34,7 @@ export interface ExecOptions {
 
 /** A running command in a node, with its streams. */
 export interface Attached {
-  /** @param sent called when there is room for more. It may never be if the command ends */
+  /** Writes to stdin. @param sent called when more can be written. It may never be called if the command exits */
   write(bytes: Uint8Array, sent?: () => void): void;
   /** Closes stdin: the command sees end of file. */
   endInput(): void;
@@ -47,15 +48,15 @@ export interface Attached {
   pause(): void;
   resume(): void;
   resize(cols: number, rows: number): Promise<void>;
-  /** Ends the command in the node (SIGHUP, then SIGKILL) and closes the streams. */
+  /** Terminates the command in the node (SIGHUP, then SIGKILL) and closes the streams. */
   kill(): Promise<void>;
 }
 
 export interface AttachOptions {
   readonly tty: boolean;
   /**
-   * Has the engine start it, not the node's agent. That takes longer, but its streams are faster. It must end when its
-   * input does.
+   * Starts the command through the engine instead of the node's agent. Startup is slower, but the streams are faster.
+   * The command must exit when its stdin closes.
    */
   readonly direct?: boolean;
   readonly cols?: number;
@@ -66,43 +67,49 @@ export interface AttachOptions {
 
 /** A file for {@link NodeAccess.copyLargeInto}. */
 export interface LargeFile {
-  /** In a folder that exists, and not in a tmpfs. */
+  /** The destination. Its folder must exist and must not be on a tmpfs. */
   readonly path: string;
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
   readonly size: number;
-  /** A chunk is only valid until the next one is taken. */
+  /** The content in chunks. Each chunk is valid only until the next one is requested. */
   readonly content: Iterable<Uint8Array>;
 }
 
-/** The way into a node, by its id. Observers, terminals and logs need nothing else. */
+/**
+ * Runs commands in a node and copies files to and from it, given the node's id. This is all that observers, terminals
+ * and logs need from an engine.
+ */
 export interface NodeAccess {
-  /** Returns non-zero exit codes instead of throwing. @throws LabError 'node/not-running' */
+  /** Runs a command to completion. A non-zero exit code is returned, not thrown. @throws LabError 'node/not-running' */
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult>;
   attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached>;
-  /** Writes files owned by root. Not below `/run`, which is a tmpfs. */
+  /** Writes files owned by root. Paths below `/run` do not work, because it is a tmpfs. */
   copyInto(
     id: string,
     files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
   ): Promise<void>;
   /**
-   * Writes a file faster than a command in the node could. Other calls about that node can wait meanwhile.
-   * @returns false, with nothing written, if the engine has no faster way
-   * @throws LabError, after which a part can be there
+   * Writes a file faster than a command in the node could. Other calls for that node may block meanwhile.
+   * @returns false, with nothing written, if the engine has no faster method
+   * @throws LabError, which can leave a partial file behind
    */
   copyLargeInto(id: string, file: LargeFile, signal: AbortSignal): Promise<boolean>;
   /** Contents of one file; null if there is no such file. @throws LabError 'source/unreadable' above 64 MiB */
   copyFrom(id: string, path: string): Promise<Uint8Array | null>;
-  /** The last `most` bytes of a file of any size; null if there is no such file. */
-  copyEndFrom(id: string, path: string, most: number): Promise<FileEnd | null>;
+  /** The last `maxBytes` bytes of a file of any size; null if there is no such file. */
+  copyEndFrom(id: string, path: string, maxBytes: number): Promise<FileEnd | null>;
   /**
-   * The regular files directly in a folder, by name; null if nothing is at that path. Like `copyFrom`, it also works
-   * while the node is stopped.
-   * @throws LabError 'input/invalid' if it is a file or a link
+   * Reads the regular files directly in a folder, keyed by name. Returns null if the path does not exist. Like
+   * `copyFrom`, it works even while the node is stopped.
+   * @throws LabError 'input/invalid' if the path is a file or a link
    */
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
-  /** The same for only the names, also those of folders and links. The files can have any size. */
+  /**
+   * Lists the names of all entries in a folder, including folders and links, whatever their size. Otherwise behaves
+   * like `copyFolderFrom`.
+   */
   namesIn(id: string, path: string): Promise<readonly string[] | null>;
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }>;
 }

@@ -15,7 +15,8 @@ export interface NodeActionDeps {
 }
 
 /**
- * Starts, stops, pauses, disconnects etc. a node. Succeeds if the node already has the wanted state.
+ * Applies an action (start, stop, pause, cut and so on) to a node. Succeeds if the node is already in the requested
+ * state.
  * @throws LabError 'input/unknown' | 'input/invalid' if the state of the node does not allow the action | 'lab/busy' if
  *   a snapshot is being taken | 'engine/*'
  */
@@ -43,7 +44,7 @@ export async function actOnLab(deps: NodeActionDeps, lab: string, action: 'stop'
   for (const result of results) if (result.status === 'rejected') throw result.reason;
 }
 
-/** {@link actOnNode} for a node that was found just now. */
+/** Like {@link actOnNode}, for a node that the caller has just looked up. */
 export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: NodeAction): Promise<void> {
   const { engine } = deps;
   const isUp = node.state === 'running' || node.state === 'paused';
@@ -55,20 +56,20 @@ export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: 
       if (isUp) await engine.nodes.kill(node.id);
       return;
     case 'start':
-      if (node.state === 'paused') throw refusal(node, 'is paused', 'resume');
+      if (node.state === 'paused') throw createStateError(node, 'is paused', 'resume');
       if (node.state !== 'running') await engine.nodes.start(node.id);
       return;
     case 'restart':
-      if (node.state === 'paused') throw refusal(node, 'is paused', 'resume');
+      if (node.state === 'paused') throw createStateError(node, 'is paused', 'resume');
       if (isUp) await engine.nodes.stop(node.id, graceSeconds);
       await engine.nodes.start(node.id);
       return;
     case 'pause':
-      if (!isUp) throw refusal(node, 'is not running', 'start');
+      if (!isUp) throw createStateError(node, 'is not running', 'start');
       if (node.state === 'running') await engine.nodes.pause(node.id);
       return;
     case 'resume':
-      if (!isUp) throw refusal(node, 'is not running', 'start');
+      if (!isUp) throw createStateError(node, 'is not running', 'start');
       if (node.state === 'paused') await resume(engine, node);
       return;
     case 'cut':
@@ -83,30 +84,30 @@ export async function actOnFound(deps: NodeActionDeps, node: FoundNode, action: 
 }
 
 /**
- * Resumes a paused node, unless a snapshot is being taken, maybe by another backend. The nodes are paused then, so that
- * all are saved at the same moment. They stay paused if that backend is killed.
+ * Resumes a paused node, unless a snapshot is being taken, possibly by another backend. Taking a snapshot pauses the
+ * nodes so that all are saved at the same moment, and they stay paused if that backend is killed.
  */
 async function resume(engine: NodeActionDeps['engine'], { id, lab, node }: FoundNode): Promise<void> {
-  const taking = (await engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'take');
-  if (taking === undefined) return engine.nodes.unpause(id);
-  throw new LabError('lab/busy', `${node} is paused because the snapshot ${taking.name} is being taken.`, {
+  const snapshotInProgress = (await engine.snapshots.list(lab)).find(({ underWay }) => underWay === 'take');
+  if (snapshotInProgress === undefined) return engine.nodes.unpause(id);
+  throw new LabError('lab/busy', `${node} is paused because the snapshot ${snapshotInProgress.name} is being taken.`, {
     fix: `Wait until this has ended. If Quorate was killed meanwhile: \`quorate finish ${lab}\``,
   });
 }
 
-/** Attaches the node to the networks of its label that are missing, with the same addresses. */
+/** Reattaches a node to each network in its address label that it is not attached to, with its original address. */
 async function reconnect(deps: NodeActionDeps, node: FoundNode): Promise<void> {
-  const missing = Object.entries(addressesOf(node)).filter(
+  const missing = Object.entries(parseAddresses(node)).filter(
     ([network]) => !node.attached.some((attached) => attached.network === network),
   );
   for (const [network, address] of missing) await deps.engine.nodes.connect(node.id, network, address);
 }
 
 /**
- * Addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values of an unknown format, which another version may
- * have written.
+ * Parses a node's addresses by network, e.g. `{"a-mgmt":"172.28.0.11"}`. Ignores values in an unknown format, which
+ * another version of Quorate may have written.
  */
-function addressesOf(node: FoundNode): Record<string, string> {
+function parseAddresses(node: FoundNode): Record<string, string> {
   const parsed: unknown = JSON.parse(node.labels[label.addresses] ?? '{}');
   if (typeof parsed !== 'object' || parsed === null) return {};
   return Object.fromEntries(
@@ -114,7 +115,7 @@ function addressesOf(node: FoundNode): Record<string, string> {
   );
 }
 
-function refusal(node: FoundNode, state: string, remedy: 'start' | 'resume'): LabError {
+function createStateError(node: FoundNode, state: string, remedy: 'start' | 'resume'): LabError {
   return new LabError('input/invalid', `${node.node} ${state}.`, {
     field: 'action',
     fix: `First: ${quoted(node.lab, { do: remedy, nodes: [node.node] })}`,

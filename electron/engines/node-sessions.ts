@@ -5,13 +5,15 @@ import type { FoundNode } from './found.ts';
 export const markName = 'QUORATE_EXEC';
 
 /**
- * Shell script that ends the session of a command. The engine API cannot kill an exec (moby/moby#35703), and the
- * command's process id inside the node is unknown. But its first process has no parent there (ppid 0) or the node's
- * agent, leads its own session, and has the mark in its environment. A daemon that the command started has left that
- * session and keeps running, as it does when a terminal is closed. Arguments: mark, first signal. Sends the signal,
- * waits up to 1 s, then sends KILL. Exits with 0 when no process is left, 3 if none was found.
+ * A shell script that terminates the process session of a command in a node.
+ * The engine API cannot kill an exec (moby/moby#35703), and the command's process id inside the node is unknown. The
+ * script therefore searches for the command's first process: it has the marker in its environment, leads its own
+ * session, and its parent is either outside the node (ppid 0) or the node's agent. A daemon that the command started
+ * has left that session and keeps running, as it would when a terminal is closed.
+ * The arguments are the marker and the first signal. The script sends that signal, waits up to 1 s, then sends KILL. It
+ * exits with 0 when no process is left, and with 3 if it found none.
  */
-const endSession = `
+const killSessionScript = `
 mark=$1 signal=$2
 stat_of() { read -r stat 2>/dev/null <"/proc/$1/stat" || return 1; stat=\${stat##*) }; }
 started_by_us() { [ "$1" = 0 ] || { read -r name 2>/dev/null <"/proc/$1/comm" && [ "$name" = quorate-agent ]; }; }
@@ -43,11 +45,11 @@ exit 1
 
 /** A command that was started in a node. */
 export interface NodeProcess {
-  /** Value of the variable that marks its processes. */
+  /** The value of the `QUORATE_EXEC` variable, which identifies the command's processes. */
   readonly mark: string;
-  /** Reads its output, framed as `commands/demux.ts` says unless it has a tty; writes its input. */
+  /** The command's output and input. Without a tty, the output is multiplexed as described in `commands/demux.ts`. */
   readonly stream: Duplex;
-  /** Its code is null while it runs, and if it is not known how it ended. */
+  /** Queries the exit status. `code` is null while the command runs, or if the status is unknown. */
   exitCode(): Promise<{
     readonly running: boolean;
     readonly code: number | null;
@@ -55,7 +57,7 @@ export interface NodeProcess {
   }>;
 }
 
-/** A command that the engine itself started. */
+/** A command started through the engine's exec API rather than through the node's agent. */
 export interface Session extends NodeProcess {
   /** Changes the size of its terminal, in characters. */
   resize(cols: number, rows: number): Promise<void>;
@@ -63,7 +65,7 @@ export interface Session extends NodeProcess {
 
 export interface SessionOptions {
   readonly tty: boolean;
-  /** Whether the command reads its input; otherwise that is empty. */
+  /** Whether stdin is connected. If not, the command sees empty input. */
   readonly stdin: boolean;
   readonly environment?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
@@ -73,11 +75,11 @@ export interface SessionOptions {
 export interface NodeSessions {
   /** @throws LabError 'node/not-running' when the node is stopped or paused */
   start(id: string, command: readonly string[], options: SessionOptions): Promise<Session>;
-  /** See `Engine.look`. */
+  /** See `Engine.inspectNode`. */
   look(id: string): Promise<FoundNode | null>;
 }
 
-/** Kills the processes of a session until `ended` returns true or the limit is reached. */
+/** Signals the processes of a command until `limit.ended` returns true or the deadline `limit.until` passes. */
 export async function killSession(
   sessions: NodeSessions,
   id: string,
@@ -87,7 +89,7 @@ export async function killSession(
 ): Promise<void> {
   // Repeated, since the processes of a command that is just starting cannot be found yet.
   while (!limit.ended() && Date.now() < limit.until) {
-    const command = ['sh', '-c', endSession, 'sh', mark, signal];
+    const command = ['sh', '-c', killSessionScript, 'sh', mark, signal];
     const killer = await sessions.start(id, command, { tty: false, stdin: false });
     killer.stream.resume();
     await new Promise<void>((resolve) => killer.stream.once('close', resolve));
@@ -95,13 +97,15 @@ export async function killSession(
 }
 
 /**
- * Makes the node end a session by itself when this process is gone, even if it was killed: a command in the node waits
- * for the end of its input, which comes when the connection breaks. Only needed with a tty, whose terminal the engine
- * would keep open forever. A command without one sees the end of its own input.
- * @returns a function to call when the session has ended, so that its background processes are left alone
+ * Starts a watchdog in the node that terminates a session if this process goes away, even by SIGKILL. The watchdog
+ * waits for the end of its stdin, which comes when the connection breaks.
+ * Only a command with a tty needs this, because the engine would keep its terminal open forever. Any other command sees
+ * the end of its own input.
+ * @returns a function that dismisses the watchdog. Call it when the session has ended, so that its background processes
+ *   are left alone
  */
 export async function guardSession(sessions: NodeSessions, id: string, mark: string): Promise<() => void> {
-  const command = ['sh', '-c', `if read -r _; then exit 0; fi${endSession}`, 'sh', mark, 'HUP'];
+  const command = ['sh', '-c', `if read -r _; then exit 0; fi${killSessionScript}`, 'sh', mark, 'HUP'];
   const { stream } = await sessions.start(id, command, { tty: false, stdin: true });
   stream.on('error', () => stream.destroy());
   stream.resume();

@@ -3,7 +3,7 @@ import type { LabSummary } from '../../shared/model/lab.ts';
 import type { Found } from './found.ts';
 import { label } from './labels.ts';
 
-/** Who uses Quorate, e.g. `anna`. With sudo, that is the person who called it. */
+/** Returns the name of the user who runs Quorate, e.g. `anna`. Under sudo, this is the user who invoked sudo. */
 export function currentUser(env: Readonly<Record<string, string | undefined>> = process.env): string {
   const caller = env['SUDO_USER'];
   if (caller !== undefined && caller !== '') return caller;
@@ -16,13 +16,16 @@ export function currentUser(env: Readonly<Record<string, string | undefined>> = 
 }
 
 /**
- * The owner of labs that are deployed now, e.g. `anna@laptop`. The domain is left out, because it can change with the
- * network.
+ * Returns the owner to record on newly deployed labs, e.g. `anna@laptop`. The domain is left out, because it can change
+ * with the network.
  */
 export const currentOwner = (): string => `${currentUser()}@${hostname().split('.')[0] ?? ''}`;
 
-/** Who deployed a lab. Its networks tell it: they are created first, and once. Empty for labs of earlier versions. */
-export function ownerOf({ networks }: Pick<Found, 'networks'>, present = currentOwner()): Pick<LabSummary, 'owner'> {
+/**
+ * Reads who deployed a lab from the labels of its networks, which are created first and never recreated. Returns an
+ * empty object for labs deployed by earlier versions.
+ */
+export function ownerOf({ networks }: Pick<Found, 'networks'>, ownName = currentOwner()): Pick<LabSummary, 'owner'> {
   const name = networks.map(({ labels }) => labels[label.owner]).find(Boolean);
-  return name === undefined ? {} : { owner: { name, isYou: name === present } };
+  return name === undefined ? {} : { owner: { name, isYou: name === ownName } };
 }

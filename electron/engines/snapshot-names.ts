@@ -1,17 +1,18 @@
 import type { SnapshotId } from './found.ts';
 
 /**
- * Names of the parts of a snapshot in the engine. Lab names have no dots, so these never collide with objects of a lab.
+ * Names of the volumes and images that make up a snapshot in the engine. Lab names contain no dots, so these never
+ * collide with the objects of a lab.
  */
 
-/** The volume that represents the snapshot and has its record. */
+/** Returns the name of the volume that represents a snapshot and stores its record. */
 export const recordVolume = ({ lab, name }: SnapshotId) => `${lab}.snapshot.${name}`;
 
-/** The copy of a node's volume. */
+/** Returns the name of a snapshot's copy of a node's volume. */
 export const savedVolume = (volume: string, { name }: SnapshotId) => `${volume}.snapshot.${name}`;
 
-/** The image with the disk of a node, e.g. `quorate-snapshot/lxd-1/node-1:before-upgrade`. */
+/** Returns the tag of the image that holds a node's disk, e.g. `quorate-snapshot/lxd-1/node-1:before-upgrade`. */
 export const savedImage = ({ lab, name }: SnapshotId, node: string) => `quorate-snapshot/${lab}/${node}:${name}`;
 
-/** The volume that marks a lab as being saved or restored. */
+/** Returns the name of the volume that marks a lab as being saved or restored. */
 export const snapshotNote = (lab: string) => `${lab}.snapshot-under-way`;

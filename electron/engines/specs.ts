@@ -30,11 +30,10 @@ export type Need =
   | 'other-roots';
 
 /**
- * What Quorate expects of every engine: to grant each need of a node, and these.
- * - `networks`, `nodes`: create any.
- * - `traffic`, `internal-traffic`: pass packets between nodes, in a network with a route to the outside and in one
- *   without.
- * - `downloads`: let the build of an image reach package servers.
+ * What Quorate expects of every engine: granting each `NodeCapability`, and the following.
+ * - `networks`, `nodes`: create networks and nodes at all.
+ * - `traffic`, `internal-traffic`: forward packets between nodes, in networks with and without an external route.
+ * - `downloads`: let an image build reach package servers.
  */
 export type Ability =
   | Need
@@ -48,12 +47,16 @@ export type Ability =
   | 'memory-limit'
   | 'process-limit';
 
-/** Something that an engine cannot do as it is set up. The same words are a note of its health, and the refusal. */
+/**
+ * A feature that an engine does not support in its present configuration. Its text serves both as a note in the
+ * engine's health and as the error when the feature is needed.
+ */
 export interface Lack extends EngineNote {
-  /** Empty if nothing is sure to fail. */
+  /** The abilities that are affected. Empty if nothing is certain to fail. */
   readonly abilities: readonly Ability[];
 }
 
+/** The description from which an engine creates a network. */
 export interface NetworkSpec {
   /** Full name, unique in the engine, e.g. `microovn-1-mgmt`. */
   readonly name: string;
@@ -62,26 +65,27 @@ export interface NetworkSpec {
   readonly role: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
-  /** Has no route to the outside. */
+  /** Whether the network has no external route. */
   readonly internal: boolean;
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** The description from which an engine creates a node. */
 export interface NodeSpec {
   /** Container name, unique in the engine, e.g. `microovn-1-node-1`. */
   readonly name: string;
   readonly lab: string;
   /** Short name and host name, e.g. `node-1`. */
   readonly node: string;
-  /** Host name, if it is different, e.g. `openattic01.yourdomain.com`. */
+  /** The host name, if it differs from `node`, e.g. `openattic01.yourdomain.com`. */
   readonly hostname?: string;
   /** Addresses of other hosts by name, for `/etc/hosts`. */
   readonly hosts?: Readonly<Record<string, string>>;
   readonly image: string;
-  /** In the order of the interfaces (eth0, eth1). Every address is static. */
+  /** The node's networks in the order of its interfaces (eth0, eth1). Every address is static. */
   readonly networks: readonly { readonly name: string; readonly address: string }[];
   readonly needs: readonly Need[];
-  /** Interfaces that the node creates have IPv6, if the kernel has it. */
+  /** Enables IPv6 on interfaces that the node creates, if the kernel supports it. */
   readonly ipv6?: boolean;
   readonly memoryMiB: number;
   readonly pids: number;
@@ -103,6 +107,7 @@ export interface NodeSpec {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+/** A named volume that is mounted in a node. */
 export interface VolumeSpec {
   /** Full name, unique in the engine, e.g. `lxd-1-node-1-data`. */
   readonly name: string;
@@ -113,7 +118,10 @@ export interface VolumeSpec {
 /** A container in the network namespace of a node. */
 export interface SidecarSpec {
   readonly node: Pick<FoundNode, 'id' | 'name' | 'lab' | 'node'>;
-  /** What it is for, e.g. `capture`. Its name is that of the node, this, and a random part. */
+  /**
+   * The sidecar's purpose, e.g. `capture`. Its container name consists of the node's name, the purpose and a random
+   * suffix.
+   */
   readonly purpose: string;
   /** Tag of the image `net`. */
   readonly image: string;

@@ -8,57 +8,58 @@ import { label } from './labels.ts';
 export type Subnets<R extends string = string> = Readonly<Record<R, string>>;
 
 /** An IPv4 range as first and last address. */
-interface Range {
+interface AddressRange {
   readonly first: number;
   readonly last: number;
 }
 
-/** A subnet that a lab cannot use. */
+/** A subnet that is already in use, so that a lab cannot have it. */
 export interface TakenSubnet {
-  /** CIDR, e.g. `172.28.0.0/16`. IPv6 and unreadable ones are ignored. */
+  /** CIDR, e.g. `172.28.0.0/16`. IPv6 and malformed values are ignored. */
   readonly subnet: string;
   /** What uses it, e.g. `tun0` or the name of a network. */
   readonly name: string;
 }
 
 /**
- * Where labs get their /24 networks, best first. The first range is not in Docker's default address pools. The last one
- * is reserved for benchmarks (RFC 2544): it is free even if a VPN has routes to all private addresses.
+ * The ranges from which labs get their /24 networks, in order of preference. The first is outside Docker's default
+ * address pools. The last is reserved for benchmarks (RFC 2544), so it is free even if a VPN routes all private
+ * addresses.
  */
-const usualRanges = ['172.28.0.0/14', '10.230.0.0/16', '192.168.128.0/17', '198.18.0.0/15'];
+const defaultRanges = ['172.28.0.0/14', '10.230.0.0/16', '192.168.128.0/17', '198.18.0.0/15'];
 
-/** With this variable, users choose the range of their labs, e.g. `10.99.0.0/16`. */
+/** The environment variable with which users choose the address range for their labs, e.g. `10.99.0.0/16`. */
 const rangeVariable = 'QUORATE_SUBNETS';
 
 /**
- * Chooses the first free /24 subnets next to each other, one for each role.
+ * Chooses the first run of adjacent free /24 subnets, one for each network role.
  * @param ranges CIDRs to choose from, in this order
- * @throws LabError 'engine/subnet-taken' with what is in the way if all are in use
+ * @throws LabError 'engine/subnet-taken', naming the conflicting subnets, if none is free
  */
 export function chooseSubnets(
   taken: readonly TakenSubnet[],
   roles: readonly string[],
-  ranges: readonly string[] = usualRanges,
+  ranges: readonly string[] = defaultRanges,
 ): Subnets {
   const used = taken.flatMap((one) => ({ ...one, range: toRange(one.subnet) }));
   const size = roles.length * 256;
-  const inTheWay = new Set<string>();
+  const conflicts = new Set<string>();
   for (const { first, last } of ranges.map(toRange).filter((range) => range !== null)) {
     for (let start = first; start + size - 1 <= last; start += size) {
       const end = start + size - 1;
       const conflict = used.find(({ range }) => range !== null && range.first <= end && range.last >= start);
       if (conflict === undefined)
-        return Object.fromEntries(roles.map((role, index) => [role, prefix(start + index * 256)]));
-      inTheWay.add(`${conflict.subnet} (${conflict.name})`);
+        return Object.fromEntries(roles.map((role, index) => [role, formatPrefix(start + index * 256)]));
+      conflicts.add(`${conflict.subnet} (${conflict.name})`);
     }
   }
-  const named = [...inTheWay].slice(0, 5).join(', ');
-  throw new LabError('engine/subnet-taken', `No subnet is free in ${ranges.join(', ')}. In the way: ${named}.`, {
+  const conflictList = [...conflicts].slice(0, 5).join(', ');
+  throw new LabError('engine/subnet-taken', `No subnet is free in ${ranges.join(', ')}. In the way: ${conflictList}.`, {
     fix: `Destroy a lab, or choose another range: \`export ${rangeVariable}=10.99.0.0/16\``,
   });
 }
 
-/** The range that the user has chosen; null if there is none. @throws LabError 'input/invalid' */
+/** Returns the range set in `QUORATE_SUBNETS`, or null if it is unset. @throws LabError 'input/invalid' */
 export function chosenRange(env: Readonly<Record<string, string | undefined>> = process.env): string | null {
   const value = env[rangeVariable] ?? '';
   if (value === '') return null;
@@ -69,7 +70,7 @@ export function chosenRange(env: Readonly<Record<string, string | undefined>> = 
   });
 }
 
-/** Whether a CIDR overlaps with one of the others. Unreadable ones are ignored. */
+/** Checks whether a CIDR overlaps any of the others. Malformed CIDRs are ignored. */
 export function overlaps(cidr: string, others: readonly string[]): boolean {
   const range = toRange(cidr);
   if (range === null) return false;
@@ -80,39 +81,39 @@ export function overlaps(cidr: string, others: readonly string[]): boolean {
 }
 
 /**
- * The subnets of a lab, from its networks. If one is missing, its subnet is calculated from another. Null if the lab
- * has no networks.
+ * Derives the subnets of a lab from its networks. They are adjacent, so one existing network determines all of them.
+ * Returns null if the lab has no networks.
  */
 export function subnetsOf(found: Found, roles: readonly string[]): Subnets | null {
   for (const [index, role] of roles.entries()) {
     const known = found.networks.find((network) => network.labels[label.role] === role);
     if (known === undefined) continue;
     const first = toNumber(known.subnet.replace(/\/\d+$/, '')) - index * 256;
-    return Object.fromEntries(roles.map((each, place) => [each, prefix(first + place * 256)]));
+    return Object.fromEntries(roles.map((each, position) => [each, formatPrefix(first + position * 256)]));
   }
   return null;
 }
 
-/** Subnets used by this machine: those of its interfaces and, on Linux, its routes. */
+/** Lists the subnets that this machine uses: those of its interfaces and, on Linux, of its routes. */
 export async function hostSubnets(): Promise<readonly TakenSubnet[]> {
   const interfaces = Object.entries(networkInterfaces()).flatMap(([name, addresses]) =>
     (addresses ?? []).flatMap(({ family, cidr }) =>
       family === 'IPv4' && cidr !== null ? [{ subnet: cidr, name }] : [],
     ),
   );
-  return [...interfaces, ...(await routes())];
+  return [...interfaces, ...(await listRouteSubnets())];
 }
 
 /** Destinations in `/proc/net/route`; empty on systems without this file. */
-async function routes(): Promise<readonly TakenSubnet[]> {
+async function listRouteSubnets(): Promise<readonly TakenSubnet[]> {
   const text = await readFile('/proc/net/route', 'utf8').catch(() => '');
   return readRoutes(text);
 }
 
 /**
- * Parses `/proc/net/route`: a header, then one line per route with the interface, the destination and (8th) the mask as
- * little-endian hex, e.g. `eth0	0000A8C0	00000000	0001	0	0	0	00FFFFFF	…` for 192.168.0.0/24. Skips routes for
- * everything: the default route, and those of VPNs that replace it by two halves or a few more parts.
+ * Parses `/proc/net/route`: a header, then one line per route with the interface, the destination and (8th column) the
+ * mask in little-endian hex, e.g. `eth0 0000A8C0 00000000 0001 0 0 0 00FFFFFF …` for 192.168.0.0/24. Skips prefixes
+ * shorter than /8: the default route, and the few large routes with which VPNs replace it.
  */
 export function readRoutes(text: string): readonly TakenSubnet[] {
   return text
@@ -121,18 +122,18 @@ export function readRoutes(text: string): readonly TakenSubnet[] {
     .flatMap((line) => {
       const [name, destination, , , , , , mask] = line.trim().split(/\s+/);
       if (name === undefined || destination === undefined || mask === undefined) return [];
-      const bits = [...littleEndian(mask).toString(2)].filter((bit) => bit === '1').length;
+      const bits = [...parseLittleEndianHex(mask).toString(2)].filter((bit) => bit === '1').length;
       return bits < 8
         ? []
-        : [{ subnet: `${dotted(littleEndian(destination))}/${bits}`, name: `route through ${name}` }];
+        : [{ subnet: `${formatAddress(parseLittleEndianHex(destination))}/${bits}`, name: `route through ${name}` }];
     });
 }
 
-function littleEndian(hex: string): number {
+function parseLittleEndianHex(hex: string): number {
   return Number.parseInt((hex.match(/../g) ?? []).toReversed().join(''), 16);
 }
 
-function toRange(cidr: string): Range | null {
+function toRange(cidr: string): AddressRange | null {
   const match = /^(\d+\.\d+\.\d+\.\d+)\/(\d+)$/.exec(cidr);
   if (match?.[1] === undefined) return null;
   const size = 2 ** (32 - Number(match[2]));
@@ -144,10 +145,10 @@ function toNumber(address: string): number {
   return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
 }
 
-function dotted(address: number): string {
+function formatAddress(address: number): string {
   return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
 }
 
-function prefix(address: number): string {
-  return dotted(address).replace(/\.\d+$/, '');
+function formatPrefix(address: number): string {
+  return formatAddress(address).replace(/\.\d+$/, '');
 }

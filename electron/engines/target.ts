@@ -2,40 +2,40 @@ import type { EngineHealth } from '../../shared/model/engine.ts';
 import type { Engine, EngineImages } from './engine.ts';
 import type { Host } from '../lib/host.ts';
 
-/** Somewhere labs can run, e.g. Docker on this machine. */
+/** A destination on which labs can run, e.g. Docker on this machine. Users select one with `--on`. */
 export interface EngineTarget {
-  /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
+  /** The value that `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
   readonly name: string;
-  /** For people, e.g. `Docker`. */
+  /** The display name, e.g. `Docker`. */
   readonly title: string;
-  /** Whether lists show it. By default they do. Only looks at files. */
+  /** Checks whether lists of targets show this one; by default they do. Only inspects files. */
   isOffered?(): Promise<boolean>;
-  /** Whether labs can run there now. By default this connects to the engine. */
+  /** Checks whether labs can run on this target. The default is to connect to the engine. */
   look?(): Promise<EngineHealth>;
   /**
-   * Connects to its engine. Takes at most some seconds, and does not throw: if it fails, `health` says why and what
-   * helps.
-   * @param containers the node images, which the default container engine has
+   * Connects to the target's engine within a few seconds. Never throws: on failure, `health` gives the reason and the
+   * fix.
+   * @param containers the node images of the default container engine
    */
   connect(containers: EngineImages): Promise<Detected>;
 }
 
-/** Finds the targets of one kind. Only reads files, so that it is quick. */
+/** Lists the targets of one kind. Only reads files, so that it is fast. */
 export type TargetSource = (host: Host) => Promise<readonly EngineTarget[]>;
 
-/** The result of a search for an engine. */
+/** The result of engine discovery. */
 export interface Detected {
   readonly health: EngineHealth;
   /** Null unless `health.state` is `ready`. */
   readonly engine: Engine | null;
-  /** Closes the engine, and ends the Podman service if this process started it. */
+  /** Closes the engine, and stops the Podman service if this process started it. */
   close(): Promise<void>;
-  /** Where the engine was found; missing if there is none. */
+  /** The target on which the engine was found; absent if there is no engine. */
   readonly target?: Pick<EngineTarget, 'name' | 'title'>;
-  /** Searches for the same engine again. */
+  /** Repeats discovery for the same engine. */
   readonly again?: () => Promise<Detected>;
-  /** The same for each way to reach this engine, e.g. through another socket. */
+  /** Identifies the engine itself, so it is equal for all routes to it, e.g. through different sockets. */
   readonly identity?: string;
-  /** Other engines that also responded to the search, best first. */
+  /** Other engines that responded during discovery, in order of preference. */
   readonly others?: readonly Detected[];
 }

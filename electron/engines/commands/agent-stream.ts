@@ -1,30 +1,36 @@
 import { Duplex } from 'node:stream';
 
-/** Bytes of input that may be on their way to the command. It must exceed those after which the agent reports. */
-const inputWindow = 1024 * 1024;
-/** Bytes of input in one frame. The agent holds several copies of a frame, in the memory of its node. */
+/**
+ * The flow-control window: how much input may be sent without acknowledgement. It must exceed the amount after which
+ * the agent acknowledges.
+ */
+const inputWindowBytes = 1024 * 1024;
+/** The maximum input per frame. It is small because the agent holds several copies of a frame in the node's memory. */
 const frameBytes = 64 * 1024;
 
 /**
- * Input and output of a command that a node's agent runs. The output has the same frames as that of an engine,
- * see `commands/demux.ts`.
+ * The stdin and output of one command that runs under a node's agent (`resources/node-programs/agent.pl`), with flow
+ * control in both directions. The output is multiplexed like that of an engine's exec; see `commands/demux.ts`.
  */
 export class AgentStream extends Duplex {
   #isPaused = false;
   #hasEnded = false;
-  #underWay = 0;
-  /** Continues the write that waits for room in the window. */
-  #release: (() => void) | null = null;
+  #unacknowledgedBytes = 0;
+  /** Resumes the write that is waiting for space in the window. */
+  #resumeWrite: (() => void) | null = null;
 
   /**
-   * @param send sends a frame about this command to the agent: `I`, `E`, `P`, `G` or `C`, see
-   * `resources/node-programs/agent.pl`
+   * @param send sends a frame about this command to the agent: `I` (input), `E` (end of input), `P` (pause output), `G`
+   *   (resume output) or `C` (close)
    */
   constructor(private readonly send: (type: string, bytes?: Uint8Array) => void) {
     super({ allowHalfOpen: false, readableHighWaterMark: 64 * 1024 });
   }
 
-  /** @param stream 1: stdout, 2: stderr */
+  /**
+   * Pushes output from the command to the reader, and pauses the agent if the reader falls behind.
+   * @param stream 1: stdout, 2: stderr
+   */
   deliver(stream: 1 | 2, bytes: Buffer): void {
     const header = Buffer.alloc(8);
     header[0] = stream;
@@ -34,12 +40,12 @@ export class AgentStream extends Duplex {
     this.#isPaused = true;
   }
 
-  /** The agent no longer holds so many bytes of the input. */
+  /** Handles the agent's acknowledgement that it has consumed `bytes` of input. */
   taken(bytes: number): void {
-    this.#underWay -= bytes;
-    if (this.#underWay >= inputWindow && !this.#hasEnded) return;
-    const release = this.#release;
-    this.#release = null;
+    this.#unacknowledgedBytes -= bytes;
+    if (this.#unacknowledgedBytes >= inputWindowBytes && !this.#hasEnded) return;
+    const release = this.#resumeWrite;
+    this.#resumeWrite = null;
     release?.();
   }
 
@@ -56,14 +62,14 @@ export class AgentStream extends Duplex {
   }
 
   override _write(chunk: Buffer, encoding: BufferEncoding, done: () => void): void {
-    for (let at = 0; at < chunk.length && !this.#hasEnded && !this.destroyed; at += frameBytes) {
-      if (this.#underWay >= inputWindow) {
-        this.#release = () => this._write(chunk.subarray(at), encoding, done);
+    for (let offset = 0; offset < chunk.length && !this.#hasEnded && !this.destroyed; offset += frameBytes) {
+      if (this.#unacknowledgedBytes >= inputWindowBytes) {
+        this.#resumeWrite = () => this._write(chunk.subarray(offset), encoding, done);
         return;
       }
-      const piece = chunk.subarray(at, at + frameBytes);
+      const piece = chunk.subarray(offset, offset + frameBytes);
       this.send('I', piece);
-      this.#underWay += piece.length;
+      this.#unacknowledgedBytes += piece.length;
     }
     done();
   }

@@ -4,6 +4,7 @@ import { Demux } from './demux.ts';
 import type { NodeProcess } from '../node-sessions.ts';
 import { FrameReader, frameOf } from './frames.ts';
 
+/** A command for the agent to run. */
 export interface AgentCommand {
   readonly words: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -11,27 +12,30 @@ export interface AgentCommand {
 }
 
 /**
- * Milliseconds until the program must have sent its hello. If it was started while its node was starting, the
- * hello can get lost.
+ * How long the agent has to send its hello frame. The hello can get lost if the agent was started while its node was
+ * starting.
  */
-const helloTimeout = 10_000;
+const helloTimeoutMs = 10_000;
 
-interface Running {
+interface RunningCommand {
   readonly stream: AgentStream;
   code: number | null;
   outOfMemory?: true;
 }
 
-/** Controls the program `resources/node-programs/agent.pl` on one node. */
+/**
+ * The client of the agent (`resources/node-programs/agent.pl`) on one node. The agent runs many commands over a single
+ * exec connection, which avoids an engine exec for each of them.
+ */
 export class NodeAgent {
-  readonly #running = new Map<number, Running>();
+  readonly #running = new Map<number, RunningCommand>();
   readonly #hello: Promise<boolean>;
   #nextId = 1;
   #ended = false;
 
   /**
-   * @param carrier input and output of the program, with the frames of the engine
-   * @param onIdle called when no command is left, and when the program has ended
+   * @param carrier the agent's stdin and output, multiplexed by the engine
+   * @param onIdle called when the last command has exited, and when the agent has exited
    */
   constructor(
     private readonly carrier: Duplex,
@@ -43,28 +47,28 @@ export class NodeAgent {
       if (type === 'H') {
         this.#send('H', 0);
         settle(true);
-      } else this.#take(type, id, bytes);
+      } else this.#handleFrame(type, id, bytes);
     });
-    // If the engine cannot start the program, it sends its error message instead of output.
+    // If the engine cannot start the agent, it sends an error message instead of frames.
     const demux = new Demux((stream, bytes) => {
       if (stream === 'stdout' && reader.feed(bytes) !== null) carrier.destroy();
     });
     carrier.on('data', (chunk: Buffer) => demux.feed(chunk));
     carrier.on('error', () => carrier.destroy());
-    const late = setTimeout(() => carrier.destroy(), helloTimeout);
-    void this.#hello.then(() => clearTimeout(late));
+    const helloTimer = setTimeout(() => carrier.destroy(), helloTimeoutMs);
+    void this.#hello.then(() => clearTimeout(helloTimer));
     carrier.once('close', () => {
       settle(false);
       this.#end();
     });
   }
 
-  /** Whether the program could be started. */
+  /** Resolves to whether the agent started and sent its hello. */
   get works(): Promise<boolean> {
     return this.#hello;
   }
 
-  /** Whether the program accepts no more commands. */
+  /** Whether the agent accepts no more commands. */
   get ended(): boolean {
     return this.#ended;
   }
@@ -73,11 +77,11 @@ export class NodeAgent {
     return this.#running.size === 0;
   }
 
-  /** If the program has ended, so does the command, without an exit code. */
+  /** Starts a command. If the agent has exited, the command ends at once without an exit code. */
   start({ words, environment, reads }: AgentCommand): Omit<NodeProcess, 'mark'> {
     const id = this.#nextId++;
     const stream = new AgentStream((type, bytes) => this.#send(type, id, bytes));
-    const running: Running = { stream, code: null };
+    const running: RunningCommand = { stream, code: null };
     if (this.#ended) stream.finish();
     else this.#running.set(id, running);
     const variables = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
@@ -90,7 +94,7 @@ export class NodeAgent {
     };
   }
 
-  /** Ends the program, after its running commands. */
+  /** Tells the agent to exit once its running commands have finished. */
   close(): void {
     this.#ended = true;
     if (this.carrier.writable) this.carrier.end();
@@ -99,13 +103,17 @@ export class NodeAgent {
   #send(type: string, id: number, bytes?: Uint8Array): void {
     const { carrier } = this;
     if (!carrier.writable) return;
-    // Each write wakes the engine, its shim and the agent, so the frames of one moment go together.
+    // Each write wakes the engine, its shim and the agent, so frames from the same tick are batched.
     carrier.cork();
     carrier.write(frameOf(type, id, bytes));
     process.nextTick(() => carrier.uncork());
   }
 
-  #take(type: string, id: number, bytes: Buffer): void {
+  /**
+   * Handles a frame: `O` stdout, `X` stderr, `A` input acknowledged, `M` out of memory; any other carries the exit
+   * code.
+   */
+  #handleFrame(type: string, id: number, bytes: Buffer): void {
     const running = this.#running.get(id);
     if (running === undefined) return;
     if (type === 'O' || type === 'X') return running.stream.deliver(type === 'O' ? 1 : 2, bytes);
@@ -119,9 +127,9 @@ export class NodeAgent {
 
   #end(): void {
     this.#ended = true;
-    const left = [...this.#running.values()];
+    const unfinished = [...this.#running.values()];
     this.#running.clear();
-    for (const { stream } of left) stream.finish();
+    for (const { stream } of unfinished) stream.finish();
     this.onIdle();
   }
 }

@@ -5,14 +5,14 @@ import { NodeAgent } from './agent.ts';
 import type { ExecOptions } from '../node-access.ts';
 import { markName, type NodeProcess, type NodeSessions, type SessionOptions } from '../node-sessions.ts';
 
-/** How long an agent waits for the next command before it ends, in ms. */
-const defaultLinger = 2000;
+/** How long an idle agent waits for the next command before it is closed. */
+const defaultIdleTimeoutMs = 2000;
 
 type StartOptions = Omit<SessionOptions, 'tty'> & Pick<ExecOptions, 'isPoll'>;
 
 /**
- * Starts commands that need no terminal: through the agent of their node, or through the engine if the node has
- * no Perl.
+ * Starts commands that need no terminal. Each node gets one long-lived agent (`NodeAgent`) that runs its commands; on a
+ * node without Perl, they go through the engine's exec API instead.
  */
 export class NodeAgents {
   readonly #agents = new Map<string, Promise<NodeAgent | null>>();
@@ -20,17 +20,17 @@ export class NodeAgents {
 
   constructor(
     private readonly sessions: NodeSessions,
-    private readonly linger = defaultLinger,
+    private readonly linger = defaultIdleTimeoutMs,
   ) {}
 
-  /** @throws LabError 'node/not-running' if the node is stopped or paused, 'engine/*' */
-  async start(id: string, words: readonly string[], options: StartOptions): Promise<NodeProcess> {
-    const agent = await this.#agentOf(id, options.isPoll === true);
+  /** Starts a command in a node. @throws LabError 'node/not-running' if the node is stopped or paused, 'engine/*' */
+  async start(id: string, argv: readonly string[], options: StartOptions): Promise<NodeProcess> {
+    const agent = await this.#getAgent(id, options.isPoll === true);
     if (options.signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
-    if (agent === null) return this.sessions.start(id, words, { ...options, tty: false });
+    if (agent === null) return this.sessions.start(id, argv, { ...options, tty: false });
     const mark = randomUUID();
     const environment = { ...options.environment, [markName]: mark };
-    return { mark, ...agent.start({ words, environment, reads: options.stdin }) };
+    return { mark, ...agent.start({ words: argv, environment, reads: options.stdin }) };
   }
 
   close(): void {
@@ -38,14 +38,15 @@ export class NodeAgents {
     for (const agent of this.#agents.values()) void agent.then((one) => one?.close()).catch(() => undefined);
   }
 
-  async #agentOf(id: string, isPoll: boolean): Promise<NodeAgent | null> {
-    const known = this.#agents.get(id);
-    // Ask the engine whether the node is running: on a paused node, the agent would only run the command later.
-    if (known !== undefined && (isPoll || (await this.#runs(id)))) {
-      const agent = await known;
+  async #getAgent(id: string, isPoll: boolean): Promise<NodeAgent | null> {
+    const cached = this.#agents.get(id);
+    // Check with the engine that the node is running: on a paused node, the agent would run the command only after the
+    // node is resumed.
+    if (cached !== undefined && (isPoll || (await this.#isRunning(id)))) {
+      const agent = await cached;
       if (agent === null || !agent.ended) return agent;
     }
-    if (known !== undefined && this.#agents.get(id) === known) this.#agents.delete(id);
+    if (cached !== undefined && this.#agents.get(id) === cached) this.#agents.delete(id);
     const opened = this.#agents.get(id) ?? this.#open(id);
     this.#agents.set(id, opened);
     try {
@@ -56,37 +57,37 @@ export class NodeAgents {
     }
   }
 
-  async #runs(id: string): Promise<boolean> {
+  async #isRunning(id: string): Promise<boolean> {
     return (await this.sessions.look(id))?.state === 'running';
   }
 
   async #open(id: string): Promise<NodeAgent | null> {
     const process = await this.sessions.start(id, nodeProgram('agent'), { tty: false, stdin: true });
-    const opened = () => this.#agents.get(id);
-    const mine = opened();
-    // Set if the image has no Perl. That does not change.
+    const getCached = () => this.#agents.get(id);
+    const thisEntry = getCached();
+    // Set if the image has no Perl. That is permanent, so the null result stays cached.
     let hasNoPerl = false;
-    let stop = () => {};
+    let stopTimer = () => {};
     const startTimer = () => {
-      stop();
+      stopTimer();
       const timer = setTimeout(() => {
         if (!agent.idle || hasNoPerl) return;
-        if (opened() === mine) this.#agents.delete(id);
+        if (getCached() === thisEntry) this.#agents.delete(id);
         agent.close();
       }, this.linger);
       timer.unref();
-      stop = () => clearTimeout(timer);
+      stopTimer = () => clearTimeout(timer);
     };
     const agent = new NodeAgent(process.stream, startTimer);
     if (this.#isClosed) agent.close();
     if (await agent.works) {
-      // The command that needed the agent may have been cancelled.
+      // Start the idle timer, because the command that needed the agent may have been cancelled.
       startTimer();
       return agent;
     }
     const { code } = await process.exitCode();
     hasNoPerl = code === 126 || code === 127;
-    if (!hasNoPerl && opened() === mine) this.#agents.delete(id);
+    if (!hasNoPerl && getCached() === thisEntry) this.#agents.delete(id);
     return null;
   }
 }

@@ -5,9 +5,9 @@ import type { NodeAgents } from './agents.ts';
 import { guardSession, killSession, type NodeProcess, type NodeSessions, type Session } from '../node-sessions.ts';
 
 /**
- * Starts a command with its streams. Output is buffered until the first listener is added. At 64 KiB, and while paused,
- * nothing more is read, so the command blocks. It is killed when the signal fires or when this process ends, even if
- * this process is killed.
+ * Starts a command in a node and attaches to its streams. Output is buffered until the first listener is added. When 64
+ * KiB are buffered, or while the stream is paused, nothing more is read, so the command blocks. The command is killed
+ * when the signal aborts or this process exits, even by SIGKILL.
  * @throws LabError 'node/not-running'
  */
 export async function attach(
@@ -23,13 +23,13 @@ export async function attach(
   const attached = new AttachedStream(process.stream, options.tty, {
     kill: async (ended) =>
       void (await killSession(sessions, id, process.mark, 'HUP', { ended, until: Date.now() + 5000 })),
-    exitCode: () => lastCode(sessions, id, process),
+    exitCode: () => getFinalExitCode(sessions, id, process),
     resize: (cols, rows) => process.resize?.(cols, rows),
   });
   if (options.cols !== undefined && options.rows !== undefined) await attached.resize(options.cols, options.rows);
-  // Fails if the node has ended in the meantime. Then there is no session to guard.
-  const guard = options.tty ? guardSession(sessions, id, process.mark).catch(() => null) : null;
-  attached.onEnd(() => void guard?.then((release) => release?.()));
+  // Starting the watchdog fails if the node has stopped in the meantime, in which case there is no session to watch.
+  const watchdog = options.tty ? guardSession(sessions, id, process.mark).catch(() => null) : null;
+  attached.onEnd(() => void watchdog?.then((release) => release?.()));
   const onAbort = () => void attached.kill();
   options.signal?.addEventListener('abort', onAbort, { once: true });
   attached.onEnd(() => options.signal?.removeEventListener('abort', onAbort));
@@ -43,14 +43,16 @@ export async function attach(
  */
 const codesOfDeadNodes: ReadonlySet<number | null> = new Set([137, 126, null]);
 
-/** Null if the command ended because its node died, or if the engine is unreachable. */
-async function lastCode(sessions: NodeSessions, id: string, process: NodeProcess): Promise<number | null> {
+/**
+ * Returns the exit code of a command whose stream has closed, or null if its node died or the engine is unreachable.
+ */
+async function getFinalExitCode(sessions: NodeSessions, id: string, process: NodeProcess): Promise<number | null> {
   try {
-    const until = Date.now() + 1000;
+    const deadlineAt = Date.now() + 1000;
     for (;;) {
       const { running, code } = await process.exitCode();
-      if (!running || Date.now() > until)
-        return codesOfDeadNodes.has(code) && (await nodeDied(sessions, id)) ? null : code;
+      if (!running || Date.now() > deadlineAt)
+        return codesOfDeadNodes.has(code) && (await hasNodeDied(sessions, id)) ? null : code;
       await new Promise((resolve) => setTimeout(resolve, 10));
     }
   } catch (error) {
@@ -59,13 +61,16 @@ async function lastCode(sessions: NodeSessions, id: string, process: NodeProcess
   }
 }
 
-/** Checks for half a second, since the engine reports the end of a node's commands before the end of the node. */
-async function nodeDied(sessions: NodeSessions, id: string): Promise<boolean> {
-  const until = Date.now() + 500;
+/**
+ * Polls for half a second whether the node has stopped, since the engine reports the exit of a node's commands before
+ * that of the node.
+ */
+async function hasNodeDied(sessions: NodeSessions, id: string): Promise<boolean> {
+  const deadlineAt = Date.now() + 500;
   for (;;) {
     const node = await sessions.look(id);
     if (node === null || node.state === 'stopped') return true;
-    if (Date.now() > until) return false;
+    if (Date.now() > deadlineAt) return false;
     await new Promise((resolve) => setTimeout(resolve, 25));
   }
 }

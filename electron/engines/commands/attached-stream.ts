@@ -3,28 +3,28 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Attached } from '../node-access.ts';
 import { Demux } from './demux.ts';
 
-/** Bytes buffered before the first listener is added. */
-const bufferLimit = 64 * 1024;
+/** How much output is buffered before the first listener is added. */
+const maxBufferedBytes = 64 * 1024;
 
 type Listener = (bytes: Uint8Array) => void;
 
-/** What differs between the things that run behind a stream. */
+/** The operations that depend on what runs behind a stream, e.g. an exec or a sidecar container. */
 export interface StreamControl {
-  /** Ends the command. @param hasEnded whether its stream has closed */
+  /** Terminates the command. @param hasEnded returns whether its stream has closed */
   kill(hasEnded: () => boolean): Promise<void>;
-  /** Asked when the stream has closed. See `Attached.onEnd`. */
+  /** Called once the stream has closed, to get the exit code for `Attached.onEnd`. */
   exitCode(): Promise<number | null>;
   resize?(cols: number, rows: number): Promise<void> | undefined;
 }
 
 /**
- * The streams of a command on one connection. Output is buffered until the first listener is added. At 64 KiB, and
- * while paused, nothing more is read.
+ * Exposes the stdin, stdout and stderr of a command that share one connection. Output is buffered until the first
+ * listener is added. When 64 KiB are buffered, or while paused, nothing more is read.
  */
 export class AttachedStream implements Attached {
   private readonly listeners = { stdout: [] as Listener[], stderr: [] as Listener[] };
   private readonly endListeners: ((exitCode: number | null) => void)[] = [];
-  /** Output until the first listener is added; then null. */
+  /** The output received before the first listener was added; null afterwards. */
   private buffer: { readonly stream: 'stdout' | 'stderr'; readonly bytes: Buffer }[] | null = [];
   private bufferedBytes = 0;
   private isPaused = false;
@@ -82,7 +82,7 @@ export class AttachedStream implements Attached {
     try {
       await this.control.resize?.(cols, rows);
     } catch (error) {
-      // The command has ended, or is about to, so there is nothing to resize.
+      // The command has exited or is about to, so there is nothing to resize.
       if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
     }
   }
@@ -93,7 +93,7 @@ export class AttachedStream implements Attached {
   }
 
   private async killOnce(): Promise<void> {
-    // While paused, the stream would never end.
+    // A paused stream would never reach its end.
     this.socket.resume();
     try {
       await this.control.kill(() => this.closed);
@@ -111,7 +111,7 @@ export class AttachedStream implements Attached {
     }
     this.buffer.push({ stream, bytes });
     this.bufferedBytes += bytes.length;
-    if (this.bufferedBytes > bufferLimit) this.socket.pause();
+    if (this.bufferedBytes > maxBufferedBytes) this.socket.pause();
   }
 
   /**

@@ -6,17 +6,17 @@ import { Demux } from './demux.ts';
 import type { NodeAgents } from './agents.ts';
 import { killSession, type NodeProcess, type NodeSessions } from '../node-sessions.ts';
 
-/** Characters kept of each stream. The rest is read and dropped. */
-const usualOutputLimit = 16 * 1024 * 1024;
+/** The number of characters retained from each stream. The rest is read and discarded. */
+const defaultMaxOutputChars = 16 * 1024 * 1024;
 
 /** Seconds between SIGTERM and SIGKILL in the node. */
-const graceSeconds = 2;
+const killGraceSeconds = 2;
 
 /**
- * Runs a command and collects its output. `timeout` in the node ends the command and its children at the deadline, so
- * this also works if this process is gone. If the command is still running 3 s later (in a paused node, or because it
- * left the process group of `timeout`), its session is killed. When the signal fires, the session gets TERM, after 1 s
- * KILL, and `cancelled` is thrown.
+ * Runs a command in a node and collects its output.
+ * The command is wrapped in `timeout`, which terminates it and its children at the deadline even if this process is
+ * gone. If it still runs 3 s later (in a paused node, or because it left the process group of `timeout`), its session
+ * is killed. When the signal aborts, the session gets TERM, then KILL after 1 s, and `cancelled` is thrown.
  * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
  */
 export async function exec(
@@ -25,9 +25,9 @@ export async function exec(
   command: readonly string[],
   options: ExecOptions,
 ): Promise<ExecResult> {
-  const began = Date.now();
-  const seconds = Math.max(options.timeout, 1) / 1000;
-  const wrapped = ['timeout', '-k', String(graceSeconds), seconds.toFixed(3), ...command];
+  const startedAt = Date.now();
+  const timeoutSeconds = Math.max(options.timeout, 1) / 1000;
+  const wrapped = ['timeout', '-k', String(killGraceSeconds), timeoutSeconds.toFixed(3), ...command];
   const process = await agents.start(id, wrapped, {
     stdin: options.stdin !== undefined,
     isPoll: options.isPoll === true,
@@ -35,30 +35,30 @@ export async function exec(
     ...(options.signal === undefined ? {} : { signal: options.signal }),
   });
   const { stream, mark } = process;
-  // A command may end without reading its input. That is not an error.
+  // A command may exit without reading its input, which is not an error.
   stream.on('error', () => stream.destroy());
   if (options.stdin !== undefined) stream.end(options.stdin);
   const collected = collect(stream, options);
-  const stopped = await waitForEnd(collected.ended, options, (graceSeconds + 1) * 1000);
-  if (stopped !== 'ended') {
-    const until = Date.now() + 5000;
-    await killSession(sessions, id, mark, 'TERM', { ended: collected.hasEnded, until }).catch(ignoreGone);
+  const outcome = await waitForEnd(collected.ended, options, (killGraceSeconds + 1) * 1000);
+  if (outcome !== 'ended') {
+    const deadlineAt = Date.now() + 5000;
+    await killSession(sessions, id, mark, 'TERM', { ended: collected.hasEnded, until: deadlineAt }).catch(ignoreGone);
     stream.destroy();
-    if (stopped === 'aborted') throw new LabError('cancelled', 'Cancelled.');
+    if (outcome === 'aborted') throw new LabError('cancelled', 'Cancelled.');
     return { exitCode: 124, ...collected.text(), timedOut: true };
   }
-  const end = await codeAfterEnd(process, began + options.timeout + (graceSeconds + 1) * 1000);
-  const late = Date.now() - began >= options.timeout;
-  return { ...end, ...collected.text(), timedOut: late && [124, killedCode].includes(end.exitCode) };
+  const end = await waitForExitCode(process, startedAt + options.timeout + (killGraceSeconds + 1) * 1000);
+  const isPastDeadline = Date.now() - startedAt >= options.timeout;
+  return { ...end, ...collected.text(), timedOut: isPastDeadline && [124, killedCode].includes(end.exitCode) };
 }
 
-interface Collected {
+interface CollectedOutput {
   readonly ended: Promise<void>;
   readonly hasEnded: () => boolean;
   readonly text: () => { readonly stdout: string; readonly stderr: string };
 }
 
-function collect(stream: Readable, { onOutput, outputLimit = usualOutputLimit }: ExecOptions): Collected {
+function collect(stream: Readable, { onOutput, outputLimit = defaultMaxOutputChars }: ExecOptions): CollectedOutput {
   const text = { stdout: '', stderr: '' };
   const decoders = { stdout: new StringDecoder('utf8'), stderr: new StringDecoder('utf8') };
   const demux = new Demux((name, bytes) => {
@@ -80,11 +80,11 @@ function collect(stream: Readable, { onOutput, outputLimit = usualOutputLimit }:
   return { ended, hasEnded: () => hasEnded, text: () => ({ ...text }) };
 }
 
-/** Waits for the end of the output, the signal, or `extra` milliseconds after the deadline. */
+/** Waits until the output ends, the signal aborts, or `extraMs` have passed after the deadline. */
 async function waitForEnd(
   ended: Promise<void>,
   options: ExecOptions,
-  extra: number,
+  extraMs: number,
 ): Promise<'ended' | 'aborted' | 'late'> {
   return new Promise((resolve) => {
     const done = (value: 'ended' | 'aborted' | 'late') => {
@@ -93,7 +93,7 @@ async function waitForEnd(
       resolve(value);
     };
     const onAbort = () => done('aborted');
-    const timer = setTimeout(() => done('late'), options.timeout + extra);
+    const timer = setTimeout(() => done('late'), options.timeout + extraMs);
     options.signal?.addEventListener('abort', onAbort, { once: true });
     if (options.signal?.aborted === true) done('aborted');
     void ended.then(() => done('ended'));
@@ -101,23 +101,23 @@ async function waitForEnd(
 }
 
 /**
- * Waits for the exit code. The engine may know it only after the output has ended, and a command can close its output
+ * Polls for the exit code. The engine may learn it only after the output has ended, and a command can close its output
  * and keep running.
  */
-async function codeAfterEnd(
+async function waitForExitCode(
   process: NodeProcess,
-  until: number,
+  deadlineAt: number,
 ): Promise<Pick<ExecResult, 'exitCode' | 'outOfMemory'>> {
-  for (let pause = 2; ; pause = Math.min(pause * 2, 100)) {
+  for (let delayMs = 2; ; delayMs = Math.min(delayMs * 2, 100)) {
     const { running, code, outOfMemory } = await process.exitCode();
     if (code !== null) return { exitCode: code, ...(outOfMemory && { outOfMemory }) };
-    if (!running || Date.now() > until) return { exitCode: killedCode };
-    await new Promise((resolve) => setTimeout(resolve, pause));
+    if (!running || Date.now() > deadlineAt) return { exitCode: killedCode };
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
 }
 
 function ignoreGone(error: unknown): void {
-  // The node has ended, or it is paused. In a paused node `timeout` ends the command when the node is resumed.
+  // The node has stopped or is paused. In a paused node, `timeout` terminates the command once the node is resumed.
   if (error instanceof LabError && error.code !== 'internal') return;
   throw error;
 }

@@ -1,51 +1,56 @@
 const newline = 10;
-/** A frame's head has fewer bytes than this. */
-const headLimit = 64;
-/** Bytes of a frame's content. A longer frame is refused when its head arrives. */
-const contentLimit = 16 * 1024 * 1024;
+/** A frame's header line is shorter than this. */
+const maxHeaderBytes = 64;
+/** The maximum size of a frame's payload. A larger frame is rejected when its header arrives. */
+const maxPayloadBytes = 16 * 1024 * 1024;
 
-/** Creates a frame: a line `TYPE ID LENGTH`, then that many bytes. */
+/**
+ * Encodes a frame of the protocol that the Perl programs in nodes speak: a line `TYPE ID LENGTH`, then that many bytes.
+ */
 export function frameOf(type: string, id: number, bytes: Uint8Array = new Uint8Array(0)): Buffer {
   return Buffer.concat([Buffer.from(`${type} ${id} ${bytes.length}\n`), bytes]);
 }
 
-/** Reads frames from chunks, which can end anywhere in a frame. */
+/** Decodes the frames of `encodeFrame` from chunks, which can end anywhere in a frame. */
 export class FrameReader {
-  #rest: Buffer = Buffer.alloc(0);
-  /** Of a frame that is passed on in pieces. */
-  #open = { id: 0, missing: 0 };
+  #unparsed: Buffer = Buffer.alloc(0);
+  /** The frame that is being streamed in pieces, and how many of its bytes are still to come. */
+  #streamedFrame = { id: 0, missing: 0 };
 
-  /** @param inPieces a type whose content is passed on as it arrives, which saves copying it */
+  /** @param inPieces a frame type whose payload is passed on as it arrives, which avoids copying it */
   constructor(
     private readonly onFrame: (type: string, id: number, bytes: Buffer) => void,
     private readonly inPieces = '',
   ) {}
 
-  /** @returns null, or the text that was received instead of a frame */
+  /**
+   * Consumes a chunk and calls `onFrame` for what it completes.
+   * @returns null, or on a protocol error the text that was received instead of a frame
+   */
   feed(chunk: Uint8Array): string | null {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
-    this.#rest = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
+    this.#unparsed = this.#unparsed.length === 0 ? bytes : Buffer.concat([this.#unparsed, bytes]);
     for (;;) {
-      if (this.#open.missing > 0 && this.#rest.length > 0) {
-        const piece = this.#rest.subarray(0, this.#open.missing);
-        this.#rest = this.#rest.subarray(piece.length);
-        this.#open.missing -= piece.length;
-        this.onFrame(this.inPieces, this.#open.id, piece);
+      if (this.#streamedFrame.missing > 0 && this.#unparsed.length > 0) {
+        const piece = this.#unparsed.subarray(0, this.#streamedFrame.missing);
+        this.#unparsed = this.#unparsed.subarray(piece.length);
+        this.#streamedFrame.missing -= piece.length;
+        this.onFrame(this.inPieces, this.#streamedFrame.id, piece);
       }
-      const end = this.#rest.indexOf(newline);
-      if (end < 0) return this.#rest.length < headLimit ? null : this.#rest.toString();
-      const head = this.#rest.toString('utf8', 0, end);
+      const end = this.#unparsed.indexOf(newline);
+      if (end < 0) return this.#unparsed.length < maxHeaderBytes ? null : this.#unparsed.toString();
+      const head = this.#unparsed.toString('utf8', 0, end);
       const [, type, id, length] = /^([A-Z]) (\d+) (\d+)$/.exec(head) ?? [];
-      if (type === undefined || Number(length) > contentLimit) return head;
+      if (type === undefined || Number(length) > maxPayloadBytes) return head;
       if (type === this.inPieces) {
-        this.#open = { id: Number(id), missing: Number(length) };
-        this.#rest = this.#rest.subarray(end + 1);
+        this.#streamedFrame = { id: Number(id), missing: Number(length) };
+        this.#unparsed = this.#unparsed.subarray(end + 1);
         continue;
       }
       const next = end + 1 + Number(length);
-      if (this.#rest.length < next) return null;
-      const content = this.#rest.subarray(end + 1, next);
-      this.#rest = this.#rest.subarray(next);
+      if (this.#unparsed.length < next) return null;
+      const content = this.#unparsed.subarray(end + 1, next);
+      this.#unparsed = this.#unparsed.subarray(next);
       this.onFrame(type, Number(id), content);
     }
   }

@@ -2,21 +2,21 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { packageRoot } from '../../lib/package-root.ts';
 
-/** A file in `resources/node-programs/`. */
+/** The name of a Perl program in `resources/node-programs/`. */
 export type NodeProgram = 'agent' | 'relay' | 'pipe' | 'receive-files' | 'send-files';
 
 const commands = new Map<NodeProgram, readonly string[]>();
 
 /**
- * The command that starts one of our Perl programs in a node. The program is an argument, so nothing has to be
- * installed there.
+ * Builds the command that runs one of Quorate's Perl programs in a node. The source is passed as an argument, so
+ * nothing has to be installed there.
  */
 export function nodeProgram(name: NodeProgram): readonly string[] {
-  const known = commands.get(name);
-  if (known !== undefined) return known;
+  const cached = commands.get(name);
+  if (cached !== undefined) return cached;
   const source = (file: string) => {
     const text = readFileSync(join(packageRoot, 'resources', 'node-programs', file), 'utf8');
-    // Error messages then contain this file name and the right line.
+    // The `#line` directive makes Perl report errors with this file name and the right line.
     return `#line 1 "${file}"\n${text}`;
   };
   const files = ['frames', ...(name.endsWith('-files') ? ['drafts'] : []), name];

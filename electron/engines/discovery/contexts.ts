@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import type { Host } from '../../lib/host.ts';
 
-/** A context of Docker's command line: a name for an engine. */
+/** A Docker CLI context: a named endpoint of an engine. */
 export interface DockerContext {
   readonly name: string;
-  /** E.g. `unix:///run/user/1000/docker.sock` or `ssh://me@far`; undefined if it has none for Docker. */
+  /** E.g. `unix:///run/user/1000/docker.sock` or `ssh://me@far`; undefined if the context has no Docker endpoint. */
   readonly url: string | undefined;
   /** Folder with its certificates; undefined if it has none. */
   readonly certificates?: string | undefined;
@@ -14,51 +14,55 @@ export interface DockerContext {
 }
 
 /**
- * Docker's current context: DOCKER_CONTEXT, else `currentContext` of config.json. Null for `default`, which has no
- * entry of its own.
+ * Returns the name of Docker's current context: DOCKER_CONTEXT, else `currentContext` in config.json. Returns null for
+ * `default`, which has no stored entry.
  */
 export async function currentContext(host: Host): Promise<string | null> {
-  const config = await readJson(join(folderOf(host), 'config.json'));
-  const name = host.env['DOCKER_CONTEXT'] ?? text(config, 'currentContext') ?? '';
+  const config = await readJson(join(getConfigFolder(host), 'config.json'));
+  const name = host.env['DOCKER_CONTEXT'] ?? getString(config, 'currentContext') ?? '';
   return name === '' || name === 'default' ? null : name;
 }
 
-/** All contexts except `default`, by name. Each has a folder `contexts/meta/<sha256 of its name>/`. */
+/**
+ * Reads all Docker contexts except `default`, sorted by name. Each is stored in `contexts/meta/<sha256 of its name>/`.
+ */
 export async function readContexts(host: Host): Promise<readonly DockerContext[]> {
-  const folder = join(folderOf(host), 'contexts', 'meta');
+  const folder = join(getConfigFolder(host), 'contexts', 'meta');
   const ids = await readdir(folder).catch(() => []);
-  const contexts = await Promise.all(ids.map((id) => readContext(folderOf(host), id)));
+  const contexts = await Promise.all(ids.map((id) => readContext(getConfigFolder(host), id)));
   return contexts.filter((context) => context !== null).toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 async function readContext(folder: string, id: string): Promise<DockerContext | null> {
   const meta = await readJson(join(folder, 'contexts', 'meta', id, 'meta.json'));
-  const name = text(meta, 'Name');
+  const name = getString(meta, 'Name');
   if (name === undefined) return null;
-  const endpoint = field(field(meta, 'Endpoints'), 'docker');
+  const endpoint = getField(getField(meta, 'Endpoints'), 'docker');
   const certificates = join(folder, 'contexts', 'tls', id, 'docker');
   const files = await readdir(certificates).catch(() => []);
   return {
     name,
-    url: text(endpoint, 'Host'),
+    url: getString(endpoint, 'Host'),
     ...(files.length === 0 ? {} : { certificates }),
-    skipVerify: field(endpoint, 'SkipTLSVerify') === true,
+    skipVerify: getField(endpoint, 'SkipTLSVerify') === true,
   };
 }
 
 /**
- * The proxies for image builds in Docker's config.json, as build arguments: `HTTP_PROXY` and `http_proxy` for
- * `httpProxy`, and so on.
- * @param address of the engine, which can have its own proxies
+ * Reads the proxy settings in Docker's config.json and returns them as image build arguments: `HTTP_PROXY` and
+ * `http_proxy` for `httpProxy`, and so on.
+ * @param address the address of the engine, which can have its own proxy settings
  */
 export async function proxyArguments(host: Host, address: string): Promise<Readonly<Record<string, string>>> {
-  const all = field(await readJson(join(folderOf(host), 'config.json')), 'proxies');
-  const proxies = field(all, address.startsWith('/') ? `unix://${address}` : address) ?? field(all, 'default');
-  const found = Object.entries(proxyNames).flatMap(([key, name]) => {
-    const value = text(proxies, key) ?? '';
+  const proxiesByEngine = getField(await readJson(join(getConfigFolder(host), 'config.json')), 'proxies');
+  const proxies =
+    getField(proxiesByEngine, address.startsWith('/') ? `unix://${address}` : address) ??
+    getField(proxiesByEngine, 'default');
+  const entries = Object.entries(proxyNames).flatMap(([key, name]) => {
+    const value = getString(proxies, key) ?? '';
     return value === '' ? [] : [[name, value] as const, [name.toLowerCase(), value] as const];
   });
-  return Object.fromEntries(found);
+  return Object.fromEntries(entries);
 }
 
 const proxyNames = {
@@ -70,20 +74,21 @@ const proxyNames = {
 };
 
 /**
- * The command with which a user reaches an engine of Docker: `docker` alone uses DOCKER_HOST or the current context.
+ * Returns the `docker` command, with any `--context` or `--host` option, with which a user reaches an engine. Plain
+ * `docker` uses DOCKER_HOST or the current context.
  * @param address path of the engine's socket, or its URL
  */
-export async function dockerCommand(host: Host, address: string, place: string): Promise<string> {
+export async function dockerCommand(host: Host, address: string, targetName: string): Promise<string> {
   const contexts = await readContexts(host);
   const current = await currentContext(host);
-  const usual = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === current)?.url;
+  const defaultUrl = host.env['DOCKER_HOST'] || contexts.find(({ name }) => name === current)?.url;
   const url = address.startsWith('/') ? `unix://${address}` : address;
-  if (url === (usual ?? 'unix:///var/run/docker.sock') || host.platform === 'win32') return 'docker';
-  return contexts.some(({ name }) => name === place) ? `docker --context ${place}` : `docker --host ${url}`;
+  if (url === (defaultUrl ?? 'unix:///var/run/docker.sock') || host.platform === 'win32') return 'docker';
+  return contexts.some(({ name }) => name === targetName) ? `docker --context ${targetName}` : `docker --host ${url}`;
 }
 
-/** The folder of Docker's command line. */
-function folderOf(host: Host): string {
+/** Returns the configuration folder of the Docker CLI. */
+function getConfigFolder(host: Host): string {
   return host.env['DOCKER_CONFIG'] ?? join(host.home, '.docker');
 }
 
@@ -91,16 +96,16 @@ async function readJson(path: string): Promise<unknown> {
   try {
     return JSON.parse(await readFile(path, 'utf8'));
   } catch {
-    // No such file, or not JSON: nothing is set.
+    // A missing or malformed file counts as no settings.
     return null;
   }
 }
 
-function field(value: unknown, name: string): unknown {
+function getField(value: unknown, name: string): unknown {
   return typeof value === 'object' && value !== null ? (value as Record<string, unknown>)[name] : undefined;
 }
 
-function text(value: unknown, name: string): string | undefined {
-  const found = field(value, name);
-  return typeof found === 'string' ? found : undefined;
+function getString(value: unknown, name: string): string | undefined {
+  const fieldValue = getField(value, name);
+  return typeof fieldValue === 'string' ? fieldValue : undefined;
 }

@@ -10,23 +10,31 @@ import { isLocal, probe, type Answer, type Failure } from './probe.ts';
 import { findSockets, socketsAt, type Candidate, type Candidates } from './sockets.ts';
 
 /**
- * Searches for an engine. All sockets of `findSockets` are tried at once, and the first in their order that responds
- * within 6 s is used. If none does and Podman is installed (Linux), its service is started as a child of this process.
- * Does not throw if there is no engine.
+ * Discovers the default container engine. All sockets from `findEngineCandidates` are probed concurrently, and the
+ * first in their order that responds within 6 s is used. If none responds and Podman is installed (Linux), its API
+ * service is started as a child of this process. Does not throw if there is no engine.
  */
 export async function detectEngine(host: Host = thisHost()): Promise<Detected> {
-  const found = await findSockets(host);
-  return search(host, found, !found.named && host.env['QUORATE_ENGINE'] !== 'docker');
+  const candidates = await findSockets(host);
+  return search(host, candidates, !candidates.named && host.env['QUORATE_ENGINE'] !== 'docker');
 }
 
-/** A target that is a container engine: `docker`, `podman`, or the name of a Docker context. */
+/** Creates the target for a container engine: `docker`, `podman`, or the name of a Docker context. */
 export function containerTarget(host: Host, name: string): EngineTarget & { connect(): Promise<Detected> } {
   const connect = async () => search(host, await socketsAt(host, name), name === 'podman');
-  return { name, title: titleOf(name), connect, ...(name === 'podman' ? { look: () => lookAtPodman(host) } : {}) };
+  return {
+    name,
+    title: getTargetTitle(name),
+    connect,
+    ...(name === 'podman' ? { look: () => checkPodmanHealth(host) } : {}),
+  };
 }
 
-/** Only looking must not set up Podman for somebody who merely has it installed. */
-async function lookAtPodman(host: Host): Promise<EngineHealth> {
+/**
+ * Checks Podman's health without side effects: for a user who has installed Podman but never run it, starting the
+ * service would initialise its storage.
+ */
+async function checkPodmanHealth(host: Host): Promise<EngineHealth> {
   const sockets = await socketsAt(host, 'podman');
   const isUnused = host.platform === 'linux' && (await hasProgram(host, 'podman')) && !(await hasUsedPodman(host));
   const { health, close } = await search(host, sockets, !isUnused);
@@ -37,33 +45,38 @@ async function lookAtPodman(host: Host): Promise<EngineHealth> {
   return { ...health, state: 'stopped', engine: 'podman', message, fix: '' };
 }
 
-function titleOf(place: string): string {
+function getTargetTitle(targetName: string): string {
   const titles: Readonly<Record<string, string>> = { docker: 'Docker', podman: 'Podman' };
-  return titles[place] ?? `Docker context ${place}`;
+  return titles[targetName] ?? `Docker context ${targetName}`;
 }
 
+/** Probes all candidates and returns the first engine that responds, with the other distinct engines in `others`. */
 async function search(host: Host, { candidates, refused }: Candidates, canStartPodman: boolean): Promise<Detected> {
   const failures: Failure[] = [];
-  const answers = await Promise.all(
+  const results = await Promise.all(
     candidates.map(async (candidate) => ({ candidate, answer: await probe(candidate, host) })),
   );
   const engines = new Map<string, Detected>();
-  for (const { candidate, answer } of answers) {
-    if ('outcome' in answer) failures.push(answer);
-    else if (engines.has(answer.identity)) await answer.close();
-    else engines.set(answer.identity, await found(host, candidate, answer, [...refused, ...describe(failures)]));
+  for (const { candidate, answer: result } of results) {
+    if ('outcome' in result) failures.push(result);
+    else if (engines.has(result.identity)) await result.close();
+    else
+      engines.set(
+        result.identity,
+        await createDetectedEngine(host, candidate, result, [...refused, ...describeFailures(failures)]),
+      );
   }
   const [first, ...others] = engines.values();
   if (first !== undefined) return others.length === 0 ? first : { ...first, others };
   if (canStartPodman && host.platform === 'linux' && (await hasProgram(host, 'podman'))) {
-    const started = await startPodman(host, [...refused, ...describe(failures)]);
+    const started = await startPodman(host, [...refused, ...describeFailures(failures)]);
     if (!('outcome' in started)) return started;
     failures.push(started);
   }
   return { health: await explainFailure(host, failures, refused), engine: null, close: () => Promise.resolve() };
 }
 
-/** The error for a call that needs an engine while there is none. */
+/** Creates the error for a call that needs an engine while none is ready. */
 export function notReady(health: EngineHealth): LabError {
   return new LabError(health.state === 'denied' ? 'engine/denied' : 'engine/unreachable', health.message, {
     ...(health.fix === '' ? {} : { fix: `\`${health.fix}\`` }),
@@ -71,13 +84,14 @@ export function notReady(health: EngineHealth): LabError {
   });
 }
 
-async function found(
+/** Creates the engine client for a candidate that responded. */
+async function createDetectedEngine(
   host: Host,
   candidate: Candidate,
   { health, lacks, identity, apiVersion, address, ...connection }: Answer,
   tried: readonly string[],
 ): Promise<Detected> {
-  // Podman can be behind a Docker socket (package podman-docker), so the engine itself is asked which one it is.
+  // Podman can be behind a Docker socket (package podman-docker), so the kind is taken from the engine's own response.
   const kind = health.engine === 'podman' ? 'podman' : 'docker';
   const cli = kind === 'podman' ? kind : await dockerCommand(host, candidate.text, candidate.place);
   const engine = createDockerEngine({
@@ -99,34 +113,35 @@ async function found(
     engine,
     health: { ...health, tried: [...tried, ...health.tried] },
     close,
-    target: { name, title: titleOf(name) },
+    target: { name, title: getTargetTitle(name) },
     identity,
     again: () => search(host, { candidates: [candidate], refused: [], named: true }, false),
   };
 }
 
+/** Starts Podman's API service as a child process and connects to it. */
 async function startPodman(host: Host, tried: readonly string[]): Promise<Detected | Failure> {
-  const own = { kind: 'podman', place: 'podman', text: 'podman system service' } as const;
+  const ownService = { kind: 'podman', place: 'podman', text: 'podman system service' } as const;
   try {
     const service = await startPodmanService(host.env);
-    const candidate = { ...own, endpoint: { socketPath: service.socketPath } };
-    let answer = await probe(candidate, host);
+    const candidate = { ...ownService, endpoint: { socketPath: service.socketPath } };
+    let result = await probe(candidate, host);
     // On a busy machine, a service that has just started can miss the first deadline.
-    if ('outcome' in answer && answer.outcome === 'silent') answer = await probe(candidate, host);
-    if ('outcome' in answer) {
+    if ('outcome' in result && result.outcome === 'silent') result = await probe(candidate, host);
+    if ('outcome' in result) {
       await service.close();
-      return answer;
+      return result;
     }
-    const detected = await found(host, candidate, answer, tried);
+    const detected = await createDetectedEngine(host, candidate, result, tried);
     const again = async () => search(host, await socketsAt(host, 'podman'), true);
     return { ...detected, again, close: () => detected.close().then(() => service.close()) };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     const reason = [error.message, error.detail].filter(Boolean).join(' ');
-    return { ...own, outcome: 'silent', reason };
+    return { ...ownService, outcome: 'silent', reason };
   }
 }
 
-function describe(failures: readonly Failure[]): readonly string[] {
+function describeFailures(failures: readonly Failure[]): readonly string[] {
   return failures.map(({ text, reason }) => `${text}: ${reason}`);
 }

@@ -2,21 +2,24 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DockerAddress, DockerTls } from '../docker/address.ts';
 
-/** Where an engine listens: on this machine, on a port of another one, or behind SSH. */
+/** Where an engine listens: on a local socket, on a TCP port, or behind SSH. */
 export type Endpoint = DockerAddress | { readonly ssh: SshTarget };
 
-/** An engine on a machine that is reached with the program `ssh`, whose configuration can complete it. */
+/**
+ * An engine on a machine that is reached with the `ssh` program. The user's SSH configuration supplies any missing
+ * fields.
+ */
 export interface SshTarget {
   readonly host: string;
   readonly user?: string;
   readonly port?: number;
-  /** The engine's Unix socket there; by default Docker's usual one. */
+  /** The engine's Unix socket on the remote machine; by default Docker's standard one. */
   readonly socketPath?: string;
   /** File with the private key. */
   readonly key?: string;
 }
 
-/** What an address does not say. */
+/** Connection settings that are not part of an endpoint's URL. */
 export interface EndpointOptions {
   /** Folder with `ca.pem`, `cert.pem` and `key.pem`; undefined without TLS. */
   readonly certificates?: string | undefined;
@@ -25,13 +28,13 @@ export interface EndpointOptions {
 }
 
 /**
- * Reads the value of DOCKER_HOST, CONTAINER_HOST or of a Docker context, e.g. `unix:///var/run/docker.sock`,
- * `tcp://far:2376` or `ssh://me@far`. Returns null for anything else.
+ * Parses the value of DOCKER_HOST, CONTAINER_HOST or a Docker context, e.g. `unix:///var/run/docker.sock`,
+ * `tcp://far:2376` or `ssh://me@far`, and loads its TLS certificates. Returns null for any other format.
  */
 export async function readEndpoint(url: string, options: EndpointOptions = {}): Promise<Endpoint | null> {
   const socketPath = /^(?:unix|npipe):\/\/(.+)$/.exec(url)?.[1];
   if (socketPath !== undefined) return { socketPath };
-  // For `http`, the parser would drop the port 80.
+  // With the scheme `http`, the URL parser would drop an explicit port 80.
   const plain = url.replace(/^https?:/, 'tcp:');
   if (!URL.canParse(plain)) return null;
   const parsed = new URL(plain);
@@ -54,7 +57,7 @@ export async function readEndpoint(url: string, options: EndpointOptions = {}): 
   };
 }
 
-/** For messages, without a password. */
+/** Removes the password from a URL, so that it can be shown in messages. */
 export const withoutPassword = (url: string): string => url.replace(/\/\/([^@/:]*):[^@/]*@/, '//$1@');
 
 async function readTls({ certificates, skipVerify }: EndpointOptions): Promise<DockerTls> {

@@ -1,10 +1,10 @@
 import { tmpdir } from 'node:os';
 import type { Host } from '../../lib/host.ts';
 
-/** Where an engine listens by default. */
+/** A socket on which an engine listens by default. */
 export interface KnownSocket {
   readonly kind: 'docker' | 'podman';
-  /** `EngineTarget.name`. Those of desktop programs are the names of the contexts that they create. */
+  /** The `EngineTarget.name`. For desktop programs, this is the name of the Docker context that they create. */
   readonly place: string;
   /** Unix socket, or named pipe as `//./pipe/docker_engine`. */
   readonly path: string;
@@ -12,14 +12,14 @@ export interface KnownSocket {
 
 type Row = readonly [kind: KnownSocket['kind'], place: string, path: string];
 
-/** Colima has moved its folder. */
+/** Colima uses either folder, depending on its version. */
 const colima: readonly Row[] = [
   ['docker', 'colima', '$HOME/.colima/default/docker.sock'],
   ['docker', 'colima', '$HOME/.config/colima/default/docker.sock'],
 ];
 const rancher: Row = ['docker', 'rancher-desktop', '$HOME/.rd/docker.sock'];
 
-/** Best first: Docker of the system, Docker of the user, Docker in a virtual machine, Podman. */
+/** In order of preference: system-wide Docker, rootless Docker, Docker in a virtual machine, Podman. */
 const linux: readonly Row[] = [
   ['docker', 'docker', '/var/run/docker.sock'],
   ['docker', 'rootless', '$XDG_RUNTIME_DIR/docker.sock'],
@@ -48,7 +48,7 @@ const win32: readonly Row[] = [
   ['podman', 'podman', '//./pipe/podman-machine-default'],
 ];
 
-/** The sockets of this platform, best first. */
+/** Lists the default engine sockets of the host's platform, in order of preference. */
 export function knownSockets({ platform, env, home, uid }: Host): readonly KnownSocket[] {
   const folders: Readonly<Record<string, string>> = {
     $HOME: home,

@@ -4,8 +4,8 @@ import type { Host } from '../../lib/host.ts';
 import { serveSocket, type SocketService } from './socket-service.ts';
 
 /**
- * Podman's API, served by a child of this process on a private socket. The service ends with this process, even if this
- * process is killed. Containers keep running.
+ * Starts Podman's API service as a child process, on a private socket. The service exits with this process, even if
+ * this process is killed. Containers keep running.
  * @param env provides PATH, XDG_RUNTIME_DIR and optionally CONTAINERS_CONF
  * @throws LabError 'engine/unreachable' with the output of the service if it does not accept connections within 6 s
  */
@@ -22,8 +22,8 @@ export function startPodmanService(
 }
 
 /**
- * Whether this user has run Podman before. Its first command sets up a storage, and without root leaves a process that
- * holds its namespaces.
+ * Checks whether this user has run Podman before. Podman's first command has side effects: it initialises the container
+ * storage and, when rootless, leaves a process that holds its namespaces.
  */
 export function hasUsedPodman({ uid, env, home }: Host): Promise<boolean> {
   const data = uid === 0 ? '/var/lib' : (env['XDG_DATA_HOME'] ?? join(home, '.local', 'share'));

@@ -7,28 +7,32 @@ import type { Host } from '../../lib/host.ts';
 import type { Candidate } from './sockets.ts';
 import { askForSocket, openTunnel } from './ssh-tunnel.ts';
 
-/** An engine that responded. */
+/** The result of probing an engine that responded. */
 export interface Answer extends EngineFacts {
-  /** The engine's own, or that of the tunnel to it. */
+  /** The address of the engine, or of the local end of the SSH tunnel to it. */
   readonly address: DockerAddress;
   /** Closes the tunnel, if there is one. */
   close(): Promise<void>;
 }
 
-/** A candidate that did not lead to an engine. */
+/** The result of probing a candidate at which no usable engine was found. */
 export interface Failure extends Pick<Candidate, 'text' | 'kind'> {
-  /** `none`: no such file. `denied`: no permission. `silent`: something is there, but nothing responds. */
+  /** `none`: no such file. `denied`: no permission. `silent`: the endpoint exists but is unresponsive. */
   readonly outcome: 'none' | 'denied' | 'silent';
-  /** For a message, e.g. `no such file`. */
+  /** The reason as shown in messages, e.g. `no such file`. */
   readonly reason: string;
   readonly fix?: string;
 }
 
-/** The engine at an address, or why it cannot be used. Takes at most 12 s, and through SSH 10 s more to log in. */
+/**
+ * Queries the engine at a candidate address, and returns its facts or the reason why it cannot be used. Takes at most
+ * 12 s, plus 10 s to log in when the engine is behind SSH.
+ */
 export async function probe(candidate: Candidate, host: Host): Promise<Answer | Failure> {
   const { endpoint } = candidate;
-  if (host.platform !== 'win32' && 'socketPath' in endpoint && isMissing(endpoint.socketPath)) return none(candidate);
-  if (!('ssh' in endpoint)) return ask(candidate, endpoint, () => Promise.resolve());
+  if (host.platform !== 'win32' && 'socketPath' in endpoint && isMissing(endpoint.socketPath))
+    return missingSocketFailure(candidate);
+  if (!('ssh' in endpoint)) return queryEngine(candidate, endpoint, () => Promise.resolve());
   const { ssh } = endpoint;
   if (host.platform === 'win32')
     return {
@@ -38,11 +42,12 @@ export async function probe(candidate: Candidate, host: Host): Promise<Answer | 
     };
   try {
     const tunnel = await openTunnel(ssh, host.env);
-    const answer = await ask(candidate, { socketPath: tunnel.socketPath }, () => tunnel.close());
-    if (!('outcome' in answer) || ssh.socketPath !== undefined) return answer;
+    const result = await queryEngine(candidate, { socketPath: tunnel.socketPath }, () => tunnel.close());
+    if (!('outcome' in result) || ssh.socketPath !== undefined) return result;
+    // Nothing responds on Docker's standard socket, so find out which one the remote CLI uses and try that.
     const socketPath = await askForSocket(ssh, host.env);
     return socketPath === null
-      ? answer
+      ? result
       : await probe({ ...candidate, endpoint: { ssh: { ...ssh, socketPath } } }, host);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -51,19 +56,26 @@ export async function probe(candidate: Candidate, host: Host): Promise<Answer | 
   }
 }
 
-const none = (candidate: Candidate): Failure => ({ ...candidate, outcome: 'none', reason: 'no such file' });
+const missingSocketFailure = (candidate: Candidate): Failure => ({
+  ...candidate,
+  outcome: 'none',
+  reason: 'no such file',
+});
 
-/** Most known sockets are, and a request to each would delay every command. */
+/**
+ * Checks whether a socket file is absent. Most default sockets are, and sending a request to each would slow down every
+ * command.
+ */
 function isMissing(path: string): boolean {
   try {
     return statSync(path, { throwIfNoEntry: false }) === undefined;
   } catch {
-    // The request reports why.
+    // Leave other errors to the request, which reports them.
     return false;
   }
 }
 
-async function ask(
+async function queryEngine(
   candidate: Candidate,
   address: DockerAddress,
   close: () => Promise<void>,
@@ -80,18 +92,18 @@ async function ask(
     if (!(error instanceof LabError)) throw error;
     if (error.code === 'engine/denied') return { ...candidate, outcome: 'denied', reason: 'permission denied' };
     const code = (error.cause as NodeJS.ErrnoException | undefined)?.code;
-    if (code === 'ENOENT' || code === 'ENOTDIR') return none(candidate);
-    return { ...candidate, outcome: 'silent', reason: reasonOf(code, error) };
+    if (code === 'ENOENT' || code === 'ENOTDIR') return missingSocketFailure(candidate);
+    return { ...candidate, outcome: 'silent', reason: describeFailure(code, error) };
   } finally {
     api.close();
   }
 }
 
-/** False for an engine on another machine. Those on this machine have a socket. */
+/** Checks whether a candidate is on this machine, which is the case if it has a socket path. */
 export const isLocal = ({ endpoint }: Pick<Candidate, 'endpoint'>): boolean => 'socketPath' in endpoint;
 
-function reasonOf(code: string | undefined, error: LabError): string {
+function describeFailure(code: string | undefined, error: LabError): string {
   if (code === 'ECONNREFUSED') return 'connection refused';
-  // E.g. of TLS: the certificate of the engine is not accepted.
+  // Other errors have their own text, e.g. TLS rejecting the engine's certificate.
   return code === undefined || code === 'ABORT_ERR' ? 'no response within 6 s' : (error.detail ?? code);
 }

@@ -10,21 +10,22 @@ import { makeProcessFolder } from '../../lib/process-folder.ts';
 /** A socket that is served by a child of this process. */
 export interface SocketService {
   readonly socketPath: string;
-  /** Ends the child and removes its socket. */
+  /** Stops the child process and removes its socket. */
   close(): Promise<void>;
 }
 
 /**
- * Ends the program when the input ends, which also happens if this process is killed. Its own input would be closed too
- * late: not every program reads it. The signal goes to the whole process group: rootless Podman runs itself again in a
- * child, and does not always pass it on.
+ * A shell wrapper that terminates the program when the wrapper's stdin closes, which happens even if this process is
+ * killed. Closing the program's own stdin is not enough, because not every program reads it. The signal goes to the
+ * whole process group: rootless Podman re-executes itself in a child, and does not always forward signals.
  */
-const untilInputEnds =
+const killOnStdinCloseScript =
   'exec 3<&0; "$@" </dev/null 3<&- & child=$!; trap "" TERM; { read -r _ <&3; kill 0; } 2>/dev/null & wait $child';
 
 /**
  * Starts a program that listens on a private socket, and waits until it accepts connections.
- * @param options `name` is part of the name of its folder; `failure` is the message if it does not start
+ * @param options `name` becomes part of the socket folder's name; `failure` is the error text if the program does not
+ *   start
  * @throws LabError 'engine/unreachable' with the output of the program
  */
 export async function serveSocket(options: {
@@ -39,24 +40,24 @@ export async function serveSocket(options: {
   const remove = (folder: string) => rm(folder, { recursive: true, force: true });
   const folder = await makeProcessFolder(env['XDG_RUNTIME_DIR'] ?? tmpdir(), `quorate-${name}-`, remove);
   const socketPath = join(folder, `${name}.sock`);
-  const child = spawn('sh', ['-c', untilInputEnds, 'sh', ...command(socketPath)], {
+  const child = spawn('sh', ['-c', killOnStdinCloseScript, 'sh', ...command(socketPath)], {
     env: { ...env },
-    // A process group of its own.
+    // Give the child its own process group.
     detached: true,
     stdio: ['pipe', 'ignore', 'pipe'],
   });
   child.stdin.on('error', () => undefined);
-  let printed = '';
+  let stderrTail = '';
   child.stderr.on('data', (chunk: Buffer) => {
-    printed = (printed + chunk.toString()).slice(-2000);
+    stderrTail = (stderrTail + chunk.toString()).slice(-2000);
   });
-  const ended = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     child.once('exit', () => {
       child.stdin.end();
       resolve();
     });
     child.once('error', (error) => {
-      printed += error.message;
+      stderrTail += error.message;
       resolve();
     });
   });
@@ -64,23 +65,26 @@ export async function serveSocket(options: {
   process.once('exit', atExit);
   const close = async () => {
     child.stdin.end();
-    await ended;
+    await exited;
     process.removeListener('exit', atExit);
     await remove(folder);
   };
-  if (!(await listens(socketPath, ended, timeout))) {
+  if (!(await waitUntilListening(socketPath, exited, timeout))) {
     await close();
-    throw new LabError('engine/unreachable', failure.message, { fix: failure.fix, detail: printed.trim() });
+    throw new LabError('engine/unreachable', failure.message, { fix: failure.fix, detail: stderrTail.trim() });
   }
   return { socketPath, close };
 }
 
-/** Whether the socket accepts connections before the child ends or the time is up. Its file exists earlier. */
-async function listens(socketPath: string, ended: Promise<void>, timeout: number): Promise<boolean> {
-  let hasEnded = false;
-  void ended.then(() => (hasEnded = true));
-  const until = Date.now() + timeout;
-  while (!hasEnded && Date.now() < until) {
+/**
+ * Polls until the socket accepts connections; the socket file alone appears earlier. Returns false if the child exits
+ * or the timeout expires first.
+ */
+async function waitUntilListening(socketPath: string, exited: Promise<void>, timeoutMs: number): Promise<boolean> {
+  let hasExited = false;
+  void exited.then(() => (hasExited = true));
+  const deadlineAt = Date.now() + timeoutMs;
+  while (!hasExited && Date.now() < deadlineAt) {
     if (await accepts(socketPath)) return true;
     await new Promise((resolve) => setTimeout(resolve, 20));
   }

@@ -10,68 +10,76 @@ export interface Candidate {
   /** The endpoint for messages: the path of a socket, or e.g. `ssh://me@far`. */
   readonly text: string;
   readonly kind: 'docker' | 'podman';
-  /** `EngineTarget.name`. Those of desktop programs are the names of the contexts that they create. */
+  /** The `EngineTarget.name`. For desktop programs, this is the name of the Docker context that they create. */
   readonly place: string;
 }
 
-/** What to try, in order, and settings that cannot be used, one line each. */
+/** The addresses to probe, in order, and in `refused` one message for each setting that cannot be used. */
 export interface Candidates {
   readonly candidates: readonly Candidate[];
   readonly refused: readonly string[];
-  /** The user chose one engine, so no other may replace it. */
+  /** Whether the user chose a specific engine, in which case no other may be used instead. */
   readonly named: boolean;
 }
 
-const formats = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://USER@HOST';
+const formatHint = 'must be unix://PATH, npipe://PATH, tcp://HOST:PORT or ssh://USER@HOST';
 
 /**
- * Addresses to try, best first: DOCKER_HOST, CONTAINER_HOST, Docker's current context, then the usual sockets. If
- * DOCKER_HOST or CONTAINER_HOST is set, nothing else is tried. QUORATE_ENGINE=docker|podman limits the search to one
- * engine.
+ * Lists the addresses at which to look for a container engine, in order of preference: DOCKER_HOST, CONTAINER_HOST,
+ * Docker's current context, then the default sockets. If DOCKER_HOST or CONTAINER_HOST is set, nothing else is tried.
+ * QUORATE_ENGINE=docker|podman limits the search to one engine.
  */
 export async function findSockets(host: Host): Promise<Candidates> {
-  const wanted = host.env['QUORATE_ENGINE'] ?? '';
-  if (wanted !== '' && wanted !== 'docker' && wanted !== 'podman') {
-    return { candidates: [], refused: [`QUORATE_ENGINE=${wanted}: must be docker or podman`], named: true };
+  const requestedKind = host.env['QUORATE_ENGINE'] ?? '';
+  if (requestedKind !== '' && requestedKind !== 'docker' && requestedKind !== 'podman') {
+    return { candidates: [], refused: [`QUORATE_ENGINE=${requestedKind}: must be docker or podman`], named: true };
   }
   for (const kind of ['docker', 'podman'] as const) {
-    const found = wanted === '' || kind === wanted ? await fromVariable(host, kind) : null;
-    if (found !== null) return only(found);
+    const found = requestedKind === '' || kind === requestedKind ? await fromVariable(host, kind) : null;
+    if (found !== null) return toSingleCandidate(found);
   }
-  const name = wanted === 'podman' ? null : await currentContext(host);
+  const name = requestedKind === 'podman' ? null : await currentContext(host);
   const context = name === null ? null : await fromContext(host, name);
   const refused = typeof context === 'string' ? [context] : [];
-  const all = [...(context === null || typeof context === 'string' ? [] : [context]), ...defaultSockets(host)];
-  const candidates = all.filter(
+  const withDuplicates = [
+    ...(context === null || typeof context === 'string' ? [] : [context]),
+    ...defaultSockets(host),
+  ];
+  const candidates = withDuplicates.filter(
     ({ text, kind }, index) =>
-      (wanted === '' || kind === wanted) && all.findIndex((one) => one.text === text) === index,
+      (requestedKind === '' || kind === requestedKind) &&
+      withDuplicates.findIndex((one) => one.text === text) === index,
   );
   return { candidates, refused, named: false };
 }
 
-/** Whether the user has said which engine to use, with a variable or with Docker's current context. */
+/** Checks whether the user has selected an engine, with an environment variable or Docker's current context. */
 export async function hasChosenEngine(host: Host): Promise<boolean> {
   const isSet = (name: string) => (host.env[name] ?? '') !== '';
   return ['DOCKER_HOST', 'CONTAINER_HOST', 'QUORATE_ENGINE'].some(isSet) || (await currentContext(host)) !== null;
 }
 
 /**
- * The addresses of one place: `docker` and `podman` are the first of their kind that respond, everything else is a
- * Docker context.
+ * Lists the addresses of one engine target. For `docker` and `podman` these are the address in their environment
+ * variable, or else the default sockets of that kind. Any other name is a Docker context.
  */
-export async function socketsAt(host: Host, place: string): Promise<Candidates> {
-  if (place !== 'docker' && place !== 'podman') return only(await fromContext(host, place));
-  const found = await fromVariable(host, place);
-  if (found !== null) return only(found);
-  return { candidates: defaultSockets(host).filter(({ kind }) => kind === place), refused: [], named: true };
+export async function socketsAt(host: Host, targetName: string): Promise<Candidates> {
+  if (targetName !== 'docker' && targetName !== 'podman') return toSingleCandidate(await fromContext(host, targetName));
+  const found = await fromVariable(host, targetName);
+  if (found !== null) return toSingleCandidate(found);
+  return { candidates: defaultSockets(host).filter(({ kind }) => kind === targetName), refused: [], named: true };
 }
 
-/** @param found a candidate, or why there is none */
-function only(found: Candidate | string): Candidates {
+/**
+ * Wraps the one address that the user chose.
+ * @param found a candidate, or the message that says why the setting is unusable
+ */
+function toSingleCandidate(found: Candidate | string): Candidates {
   if (typeof found === 'string') return { candidates: [], refused: [found], named: true };
   return { candidates: [found], refused: [], named: true };
 }
 
+/** Reads DOCKER_HOST or CONTAINER_HOST. Returns null if it is unset, and a message if it is invalid. */
 async function fromVariable(host: Host, kind: Candidate['kind']): Promise<Candidate | string | null> {
   const { env } = host;
   const name = kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST';
@@ -94,13 +102,13 @@ async function fromContext(host: Host, name: string): Promise<Candidate | string
 async function fromUrl(
   url: string,
   source: string,
-  place: Pick<Candidate, 'kind' | 'place'>,
+  target: Pick<Candidate, 'kind' | 'place'>,
   options: EndpointOptions,
 ): Promise<Candidate | string> {
   const endpoint = await readEndpoint(url, options);
-  if (endpoint === null) return `${source} ${withoutPassword(url)}: ${formats}`;
+  if (endpoint === null) return `${source} ${withoutPassword(url)}: ${formatHint}`;
   const text = 'socketPath' in endpoint ? endpoint.socketPath : withoutPassword(url);
-  return { endpoint, text, ...place };
+  return { endpoint, text, ...target };
 }
 
 const defaultSockets = (host: Host): readonly Candidate[] =>

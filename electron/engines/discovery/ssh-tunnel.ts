@@ -5,15 +5,15 @@ import { serveSocket, type SocketService } from './socket-service.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Milliseconds to log in. */
-const timeout = 10_000;
+/** How long the SSH login may take. */
+const loginTimeoutMs = 10_000;
 
 const dockerSocket = '/var/run/docker.sock';
 
 /**
- * Forwards a private socket to an engine's socket on another machine. All calls use this one SSH connection, because a
- * server only accepts a few new ones at a time. The program `ssh` makes it, so the user's configuration, keys and known
- * hosts count. It cannot ask for a password.
+ * Forwards a private local socket to an engine's socket on another machine. All API calls share this one SSH
+ * connection, because a server accepts only a few new connections at a time. The tunnel is made by the `ssh` program,
+ * so the user's configuration, keys and known hosts apply. It cannot prompt for a password.
  * @throws LabError 'engine/unreachable' with the output of `ssh`
  */
 export function openTunnel(target: SshTarget, env: Environment): Promise<SocketService> {
@@ -21,34 +21,34 @@ export function openTunnel(target: SshTarget, env: Environment): Promise<SocketS
   return serveSocket({
     name: 'ssh',
     command: (local) => [
-      ...['ssh', '-N', '-T', ...optionsOf(target)],
+      ...['ssh', '-N', '-T', ...buildSshOptions(target)],
       ...['-o', 'ExitOnForwardFailure=yes', '-o', 'ServerAliveInterval=15', '-L', `${local}:${socketPath}`],
       ...['--', host],
     ],
     env,
-    timeout,
+    timeout: loginTimeoutMs,
     failure: { message: `SSH cannot log in to ${host}.`, fix: `See why: \`${loginCommand(target)}\`` },
   });
 }
 
 /**
- * The socket that Docker's command line uses on that machine, e.g. of a rootless engine. Null if there is no such
- * command.
+ * Queries which socket the Docker CLI uses on the remote machine, e.g. that of a rootless engine. Returns null if that
+ * fails, e.g. because the CLI is not installed.
  */
 export async function askForSocket(target: SshTarget, env: Environment): Promise<string | null> {
   const command = `docker context inspect --format '{{.Endpoints.docker.Host}}'`;
-  const asked = promisify(execFile)('ssh', [...optionsOf(target), '--', target.host, command], {
+  const request = promisify(execFile)('ssh', [...buildSshOptions(target), '--', target.host, command], {
     env: { ...env },
-    timeout,
+    timeout: loginTimeoutMs,
   });
-  const url = await asked.then(
+  const url = await request.then(
     ({ stdout }) => stdout.trim(),
     () => '',
   );
   return /^unix:\/\/(.+)$/.exec(url)?.[1] ?? null;
 }
 
-/** What a user types to see why the login fails. */
+/** Returns the command that a user can run to see why the login fails. */
 function loginCommand({ host, user, port }: SshTarget): string {
   return [
     'ssh',
@@ -57,9 +57,9 @@ function loginCommand({ host, user, port }: SshTarget): string {
   ].join(' ');
 }
 
-function optionsOf({ user, port, key }: SshTarget): readonly string[] {
+function buildSshOptions({ user, port, key }: SshTarget): readonly string[] {
   return [
-    // A shared connection of the user could end at any time.
+    // `ControlPath=none` avoids the user's shared SSH connection, which could close at any time.
     ...['-o', 'BatchMode=yes', '-o', 'ConnectTimeout=5', '-o', 'ControlPath=none'],
     ...(user === undefined ? [] : ['-l', user]),
     ...(port === undefined ? [] : ['-p', String(port)]),

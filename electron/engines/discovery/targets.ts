@@ -17,13 +17,13 @@ const dockerContexts: TargetSource = async (host) =>
 
 const machines: TargetSource = (host) => Promise.resolve([vmTarget(host)]);
 
-/** Loaded only now, because it loads TLS, which most commands do not need. */
+/** The Incus module is imported lazily because it loads TLS, which most commands do not need. */
 const incusTargets: TargetSource = async (host) => (await import('../incus/target.ts')).incusTargets(host);
 
-/** A new kind of target needs one line here. */
+/** One source for each kind of engine target. Add new kinds here. */
 const sources: readonly TargetSource[] = [containerEngines, machines, dockerContexts, incusTargets];
 
-/** Everywhere that labs might run, in the order in which users see it. */
+/** Lists every engine target on which labs might run, in display order. */
 export async function allTargets(host: Host): Promise<readonly EngineTarget[]> {
   return (await Promise.all(sources.map((source) => source(host)))).flat();
 }

@@ -8,6 +8,6 @@ export interface DockerTls {
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
-  /** Accepts any certificate of the engine, because the user's Docker context says so. */
+  /** Skips verification of the engine's certificate, as requested by the user's Docker context. */
   readonly skipVerify?: true;
 }

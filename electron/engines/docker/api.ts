@@ -10,7 +10,7 @@ import { EngineFailure, EngineTimeout, toEngineError } from './errors.ts';
 type Modem = Docker['modem'];
 type DialOptions = Parameters<Modem['dial']>[0];
 
-/** What Quorate adds to a request. */
+/** The options that Quorate adds to a request to the Docker API. */
 export interface CallOptions {
   /** What the call does, for error messages, e.g. `start the node`. */
   readonly what: string;
@@ -35,13 +35,13 @@ export interface EngineCall extends CallOptions {
   readonly file?: NodeJS.ReadableStream | Buffer;
 }
 
-/** What a client of an engine has to know about it. */
+/** Engine-specific settings of a `DockerApi` client. */
 export interface EngineService {
-  /** Of the API, e.g. `1.41`; without it, the engine uses its newest one. */
+  /** The API version, e.g. `1.41`. If absent, the engine uses its newest. */
   readonly version?: string | undefined;
-  /** Starts an engine that Quorate itself runs again if nothing listens on its socket any more. */
+  /** Restarts an engine that Quorate itself runs, when nothing listens on its socket any more. */
   readonly revive?: () => Promise<unknown>;
-  /** All time limits are multiplied by this. Default 1. */
+  /** All timeouts are multiplied by this. Default 1. */
   readonly timeoutFactor?: number;
 }
 
@@ -50,15 +50,15 @@ const agentOptions = { keepAlive: true, maxFreeSockets: 8, scheduling: 'lifo' } 
 /** Without a server name, Node checks whether the host is an IPv6 address, which takes 6 ms in a new process. */
 const plainOptions = { ...agentOptions, servername: '' };
 
-/** Whether the answer is a stream, or the connection itself. */
+/** Whether the response is returned as a stream, or the connection itself is taken over. */
 interface CallKind {
   readonly isStream?: true;
   readonly hijack?: true;
 }
 
 /**
- * The engine's HTTP API, through dockerode. Every request has a deadline and takes a signal, and every failure is a
- * LabError.
+ * A client of the Docker Engine HTTP API, built on dockerode. Every request has a deadline and takes a signal, and
+ * every failure is a LabError.
  */
 export class DockerApi {
   readonly #agent: Agent;
@@ -73,19 +73,20 @@ export class DockerApi {
     this.#agent = tls
       ? new TlsAgent({ ...agentOptions, ...certificates, rejectUnauthorized: skipVerify !== true })
       : new Agent(plainOptions);
-    hide(this.#agent);
+    hideFromInspect(this.#agent);
   }
 
   /**
-   * Makes one of dockerode's calls. Some of them take no signal, and each insists on the statuses of Docker, so they
-   * get a modem that adds the options. Its types are those of a recent Docker: an empty list or map can also be null,
-   * and the response with a status in `accept` has none of the fields.
+   * Runs a dockerode call with `options` applied. Some dockerode calls take no signal, and each accepts only Docker's
+   * own status codes, so `use` gets a client whose modem routes requests through this class.
+   * dockerode's types describe a recent Docker: an empty list or map can also be null, and a response with a status in
+   * `accept` has none of the fields.
    */
   async ask<T>(options: CallOptions, use: (docker: Docker) => Promise<T>): Promise<T> {
     const dial: Modem['dial'] = (request, done) => {
-      const call = { ...options, ...callOf(request) };
-      const answer = request.isStream === true ? this.stream(call) : this.json<object>(call);
-      answer.then(
+      const call = { ...options, ...toDockerRequest(request) };
+      const response = request.isStream === true ? this.stream(call) : this.json<object>(call);
+      response.then(
         (value) => done?.(null, value),
         (error: Error) => done?.(error, null),
       );
@@ -95,28 +96,29 @@ export class DockerApi {
   }
 
   /**
-   * For requests that dockerode has no call for. An empty object if the response has no JSON: on some calls Docker
-   * sends no body, and Podman sends `OK`.
+   * Sends a request that dockerode has no method for, and returns its JSON. Returns an empty object if the response is
+   * not JSON: for some calls Docker sends no body, and Podman sends `OK`.
    */
   async json<T>(call: EngineCall): Promise<T> {
-    const answer = await this.#call(call, {});
-    return (Buffer.isBuffer(answer) ? {} : answer) as T;
+    const response = await this.#call(call, {});
+    return (Buffer.isBuffer(response) ? {} : response) as T;
   }
 
-  /** The response as a stream. To stop it, use `signal` or destroy it. */
+  /** Sends a request and returns the response as a stream. To stop it, use `signal` or destroy it. */
   async stream(call: EngineCall): Promise<IncomingMessage> {
     return (await this.#call(call, { isStream: true })) as IncomingMessage;
   }
 
-  /** The connection itself, upgraded to a raw stream in both directions. */
+  /** Sends a request and returns its connection, upgraded to a raw bidirectional stream. */
   async hijack(call: EngineCall): Promise<Socket> {
-    const answer = await this.#call(call, { hijack: true });
-    if (answer instanceof Socket) return answer;
+    const response = await this.#call(call, { hijack: true });
+    if (response instanceof Socket) return response;
     throw toEngineError(new Error('the engine did not upgrade the connection'), call.what);
   }
 
   /**
-   * Whether this is a named pipe of Windows. Node does not see when Docker ends a stream there (docker-modem issue 83).
+   * Whether the address is a Windows named pipe, on which Node does not notice when Docker ends a stream (docker-modem
+   * issue 83).
    */
   get isPipe(): boolean {
     return 'socketPath' in this.address && /^[\\/]{2}\.[\\/]pipe/.test(this.address.socketPath);
@@ -128,14 +130,14 @@ export class DockerApi {
 
   async #call(call: EngineCall, kind: CallKind): Promise<unknown> {
     const { revive } = this.service;
-    // The engine would redirect this, and dockerode then throws outside of the call, which ends the process.
+    // The engine would redirect such a path, and dockerode then throws outside the call, which crashes the process.
     if (call.path.includes('//')) throw new LabError('engine/not-found', `Cannot ${call.what}: its id is empty.`);
     try {
       return await this.#attempt(call, kind);
     } catch (error) {
-      if (revive === undefined || !canRepeat(call, error)) throw error;
+      if (revive === undefined || !canRetry(call, error)) throw error;
       await revive();
-      // Idle connections lead to the process that has ended.
+      // Idle keep-alive connections still lead to the process that has exited.
       for (const socket of Object.values(this.#agent.freeSockets).flat()) socket?.destroy();
       return this.#attempt(call, kind);
     }
@@ -143,28 +145,28 @@ export class DockerApi {
 
   async #attempt(call: EngineCall, kind: CallKind): Promise<unknown> {
     const { signal } = call;
-    const timeout = (call.timeout ?? 30_000) * (this.service.timeoutFactor ?? 1);
-    // Loading it can take long on a busy machine. That must not count.
+    const timeoutMs = (call.timeout ?? 30_000) * (this.service.timeoutFactor ?? 1);
+    // Loading dockerode can be slow on a busy machine, so it happens before the timer starts.
     const modem = await (this.#modem ??= openModem(this.address, this.#agent));
     if (signal?.aborted === true) throw cancelled();
     const abort = new AbortController();
-    hide(abort.signal);
-    // After an abort, the request fails with an error of its own, so the reason is kept here.
-    let stopped: LabError | null = null;
+    hideFromInspect(abort.signal);
+    // An aborted request fails with a generic error, so the real reason is recorded here.
+    let abortReason: LabError | null = null;
     const stop = (error: LabError) => {
-      stopped = error;
+      abortReason = error;
       abort.abort();
     };
     const cancel = () => stop(cancelled());
-    const timer = setTimeout(() => stop(new EngineTimeout(call.what, timeout)), timeout);
+    const timer = setTimeout(() => stop(new EngineTimeout(call.what, timeoutMs)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       return await new Promise((resolve, reject) => {
-        const done = (error: Error | null, answer: unknown) => (error === null ? resolve(answer) : reject(error));
+        const done = (error: Error | null, response: unknown) => (error === null ? resolve(response) : reject(error));
         modem.dial({ ...this.#request(call), ...kind, abortSignal: abort.signal }, done);
       });
     } catch (error) {
-      throw toEngineError(stopped ?? asFailure(error), call.what, call.subnet);
+      throw toEngineError(abortReason ?? toHttpError(error), call.what, call.subnet);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
@@ -180,7 +182,7 @@ export class DockerApi {
       // dockerode appends the query to a path that ends with a question mark.
       path: query === undefined ? versioned : `${versioned}?`,
       options: { _query: query ?? {}, _body: body ?? {} },
-      // Otherwise it leaves out an empty body.
+      // Without this flag, dockerode omits an empty body.
       allowEmpty: body !== undefined,
       ...(file === undefined ? {} : { file }),
       statusCodes: Object.fromEntries([200, 201, 204, ...accept].map((status) => [status, true])),
@@ -188,14 +190,17 @@ export class DockerApi {
   }
 }
 
-/** Whether a call did not reach the engine, or only reads. */
-function canRepeat({ method }: EngineCall, error: unknown): boolean {
+/** Checks whether a failed call is safe to retry: it never reached the engine, or it is read-only. */
+function canRetry({ method }: EngineCall, error: unknown): boolean {
   const code = error instanceof LabError ? (error.cause as NodeJS.ErrnoException | undefined)?.code : undefined;
   return code === 'ECONNREFUSED' || code === 'ENOENT' || (code === 'ECONNRESET' && method === 'GET');
 }
 
-/** dockerode would send the options of a POST twice: as the body, and in the URL, which has a limit. */
-function callOf({ method = 'GET', path, options = {}, file }: DialOptions): Omit<EngineCall, 'what'> {
+/**
+ * Converts a dockerode request so that its options go either in the query or in the body. dockerode would send those of
+ * a POST in both, and a URL is limited in length.
+ */
+function toDockerRequest({ method = 'GET', path, options = {}, file }: DialOptions): Omit<EngineCall, 'what'> {
   const call = { method, path: path.replace(/\?$/, ''), ...(typeof file === 'object' ? { file } : {}) };
   if (Object.keys(options).length === 0) return call;
   if (path.endsWith('?') && !/^\/(containers|networks|volumes)\/create/.test(path)) return { ...call, query: options };
@@ -205,35 +210,39 @@ function callOf({ method = 'GET', path, options = {}, file }: DialOptions): Omit
 
 let loading: Promise<typeof Docker> | undefined;
 
-/** Loaded with the first call, because it takes some time. */
+/** Loads dockerode on first use, because importing it is slow. */
 const loadDockerode = () => (loading ??= import('dockerode').then((loaded) => loaded.default));
 
 async function openModem(address: DockerAddress, agent: Agent): Promise<Modem> {
   const Client = await loadDockerode();
   const protocol: 'http' | 'https' = 'tls' in address && address.tls !== undefined ? 'https' : 'http';
   // The agent has the certificates.
-  const place =
+  const endpoint =
     'socketPath' in address ? { socketPath: address.socketPath } : { host: address.host, port: address.port };
-  const options = { ...place, protocol, pathPrefix: '/', agent };
+  const options = { ...endpoint, protocol, pathPrefix: '/', agent };
   // dockerode would also read DOCKER_HOST, which may name another engine, and throw if that is invalid.
-  const { DOCKER_HOST: chosen } = process.env;
+  const { DOCKER_HOST: savedDockerHost } = process.env;
   delete process.env['DOCKER_HOST'];
   try {
     return new Client(options).modem;
   } finally {
-    if (chosen !== undefined) process.env['DOCKER_HOST'] = chosen;
+    if (savedDockerHost !== undefined) process.env['DOCKER_HOST'] = savedDockerHost;
   }
 }
 
 /**
- * dockerode formats all options of each request as text for its debug log, even if that is off. This makes it short.
+ * Makes an object print as an empty string. dockerode formats all options of every request for its debug log, even when
+ * that is off, which is slow for large objects.
  */
-function hide(value: object): void {
+function hideFromInspect(value: object): void {
   Object.defineProperty(value, inspect.custom, { value: () => '' });
 }
 
-/** An error of dockerode for an HTTP status has the engine's message between its own words. */
-function asFailure(error: unknown): unknown {
+/**
+ * Converts dockerode's error for an HTTP status into an `EngineHttpError`, stripping dockerode's prefix from the
+ * engine's message.
+ */
+function toHttpError(error: unknown): unknown {
   if (!(error instanceof Error && 'statusCode' in error && typeof error.statusCode === 'number')) return error;
   return new EngineFailure(error.statusCode, error.message.replace(/^\(HTTP code \d+\) unexpected - /, ''));
 }

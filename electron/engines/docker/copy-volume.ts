@@ -5,9 +5,10 @@ import { limit } from './needs.ts';
 import type { SnapshotId } from '../found.ts';
 import { label } from '../labels.ts';
 
-/** Milliseconds to copy the data of one node. LXD has about 25 MB without instances. */
-const copyTimeout = 600_000;
+/** How long copying the data of one node may take. LXD has about 25 MB without instances. */
+const copyTimeoutMs = 600_000;
 
+/** The source and destination of a volume copy, and the snapshot that it belongs to. */
 export interface VolumeCopy {
   /** An image that has `cp` and no labels of a lab. */
   readonly image: string;
@@ -47,20 +48,23 @@ export async function copyVolume(api: DockerApi, copy: VolumeCopy, signal: Abort
   );
   try {
     await api.ask({ what, signal }, (docker) => docker.getContainer(id).start());
-    const { StatusCode: code } = await api.ask({ what, timeout: copyTimeout, signal }, (docker) =>
+    const { StatusCode: code } = await api.ask({ what, timeout: copyTimeoutMs, signal }, (docker) =>
       docker.getContainer(id).wait(),
     );
     if (code !== 0)
       throw new LabError('engine/refused', `The data in ${copy.from} could not be copied.`, {
-        detail: await logsOf(api, id),
+        detail: await readLogTail(api, id),
       });
   } finally {
     await api.ask({ what, accept: [404] }, (docker) => docker.getContainer(id).remove({ force: true }));
   }
 }
 
-/** dockerode's `logs` would try to parse the frames as JSON. */
-async function logsOf(api: DockerApi, id: string): Promise<string> {
+/**
+ * Reads the last lines of a container's output. dockerode's `logs` is avoided because it would try to parse the frames
+ * as JSON.
+ */
+async function readLogTail(api: DockerApi, id: string): Promise<string> {
   const stream = await api.stream({
     method: 'GET',
     path: `/containers/${id}/logs`,

@@ -31,33 +31,36 @@ import { removeVolume, volumes } from './volumes.ts';
 
 export interface DockerEngineOptions {
   readonly address: DockerAddress;
-  /** The address for messages. */
+  /** The address as shown in messages. */
   readonly text?: string;
   readonly kind: 'docker' | 'podman';
-  /** `EngineTraits.cli`. Default: its kind. */
+  /** The `EngineTraits.cli`. Defaults to `kind`. */
   readonly cli?: string;
   /** False for an engine on another machine. */
   readonly isLocal?: boolean;
   readonly service?: EngineService;
-  /** As the search found them. Each health check reads them again. */
+  /** The unsupported features that discovery found. Each health check refreshes them. */
   readonly lacks?: readonly Lack[];
   /** Reads the arguments for image builds, e.g. the proxies. */
   readonly buildArguments?: () => Promise<Readonly<Record<string, string>>>;
 }
 
 /**
- * If dozens of containers leave a network at once, Docker 20.10 can miscount them, and then keeps the network until it
- * is restarted.
+ * Limits concurrent node removals. If dozens of containers leave a network at once, Docker 20.10 can miscount them, and
+ * then refuses to remove the network until it is restarted.
  */
-const removalsAtOnce = 4;
+const maxConcurrentRemovals = 4;
 
 /**
- * Milliseconds between two starts. Containers that are started together all come up late, and in any order.
- * With a gap, the first node is set up while the others still start.
+ * The delay between two node starts. Containers that are started together all come up late, and in any order. With a
+ * gap, the first node can be set up while the others are still starting.
  */
-const startGap = 50;
+const startGapMs = 50;
 
-/** An engine with Docker's API. Podman's service has the same API (v1.41). Does not connect before the first call. */
+/**
+ * Creates the `Engine` for Docker, or for Podman, whose service has the same API (v1.41). Does not connect until the
+ * first call.
+ */
 export function createDockerEngine(options: DockerEngineOptions): Engine {
   const { kind, buildArguments = () => Promise.resolve({}) } = options;
   const api = new DockerApi(options.address, options.service);
@@ -66,20 +69,20 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   const agents = new NodeAgents(sessions);
   const events = new DockerEvents(api);
   const stats = new Stats(api);
-  const removing = pLimit(removalsAtOnce);
-  const starting = staggered(startGap);
-  let traits = traitsOf(options, options.lacks);
+  const limitRemovals = pLimit(maxConcurrentRemovals);
+  const staggerStart = staggered(startGapMs);
+  let traits = buildTraits(options, options.lacks);
   const links = new SidecarLinks(api, kind, () => traits);
-  const refuse = (...wanted: readonly Ability[]) => refuseLacking({ traits }, wanted);
-  const can = (ability: Ability) => lackOf({ traits }, [ability]) === undefined;
+  const assertSupported = (...required: readonly Ability[]) => refuseLacking({ traits }, required);
+  const isSupported = (ability: Ability) => lackOf({ traits }, [ability]) === undefined;
   return {
     get traits() {
       return traits;
     },
     health: async () => {
-      const found = await checkHealth(api, options);
-      traits = traitsOf(options, found.lacks);
-      return found.health;
+      const facts = await checkHealth(api, options);
+      traits = buildTraits(options, facts.lacks);
+      return facts.health;
     },
 
     images: {
@@ -93,7 +96,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
     networks: {
       create: async (spec, signal) => {
-        refuse('networks');
+        assertSupported('networks');
         return createNetwork(api, kind, spec, signal);
       },
       remove: (name) => removeNetwork(api, name),
@@ -102,25 +105,25 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     },
     nodes: {
       create: async (spec, signal) => {
-        refuse(...spec.needs);
-        const possible = {
-          memoryMiB: can('memory-limit') ? spec.memoryMiB : 0,
-          pids: can('process-limit') ? spec.pids : 0,
-          ipv6: can('ipv6') && spec.ipv6 === true,
+        assertSupported(...spec.needs);
+        const supportedSettings = {
+          memoryMiB: isSupported('memory-limit') ? spec.memoryMiB : 0,
+          pids: isSupported('process-limit') ? spec.pids : 0,
+          ipv6: isSupported('ipv6') && spec.ipv6 === true,
         };
-        return createNode(api, kind, { ...spec, ...possible }, signal);
+        return createNode(api, kind, { ...spec, ...supportedSettings }, signal);
       },
-      start: (id, onCommand) => starting(() => links.startNode(id, () => start(api, id), onCommand)),
+      start: (id, onCommand) => staggerStart(() => links.startNode(id, () => start(api, id), onCommand)),
       stop: (id, graceSeconds) => stop(api, id, graceSeconds),
       kill: (id) => kill(api, id),
       pause: async (id) => {
-        refuse('pause');
+        assertSupported('pause');
         return pauses.pause(id, () => pause(api, id));
       },
       unpause: (id) => unpause(api, id),
       remove: async (id, removal) => {
         await links.releaseNode(id, removal?.keepVolumes === true);
-        await removing(() => removeNode(api, id, removal));
+        await limitRemovals(() => removeNode(api, id, removal));
       },
       connect: (id, network, address) => connect(api, id, network, address),
       disconnect: (id, network) => disconnect(api, id, network),
@@ -139,10 +142,10 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     exec: (id, command, execOptions) => exec({ sessions, agents }, id, command, execOptions),
     attach: (id, command, attachOptions) => attach({ sessions, agents }, id, command, attachOptions),
     copyInto: (id, files) => copyInto(api, id, files),
-    // To another machine, the network decides the speed.
+    // For a remote engine the network is the bottleneck, so this method would be no faster.
     copyLargeInto: async (id, file, signal) => options.isLocal !== false && copyLargeInto(api, id, file, signal),
     copyFrom: async (id, path) => wholeFile(await copyEndFrom(api, id, path, wholeFileLimit), path),
-    copyEndFrom: (id, path, most) => copyEndFrom(api, id, path, most),
+    copyEndFrom: (id, path, maxBytes) => copyEndFrom(api, id, path, maxBytes),
     namesIn: (id, path) => namesIn(api, id, path),
     copyFolderFrom: (id, path) => copyFolderFrom(api, id, path),
 
@@ -150,8 +153,8 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
     look: (id) => inspectNode(api, id),
     events: (onEvent, onEnd, signal) => events.follow(onEvent, onEnd, signal),
     stats: async (id) => {
-      // The same controller measures it. Without it, the engine would report 0.
-      refuse('memory-limit');
+      // The cgroup memory controller both limits and measures memory. Without it, the engine would report 0.
+      assertSupported('memory-limit');
       return stats.read(id);
     },
     close: () => {
@@ -161,7 +164,7 @@ export function createDockerEngine(options: DockerEngineOptions): Engine {
   };
 }
 
-function traitsOf({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
+function buildTraits({ kind, cli = kind }: DockerEngineOptions, lacks: readonly Lack[] = []): EngineTraits {
   const lines = dockerLines(cli, lacks);
   const traits = { kind, cli, lines, script: lines, hasSidecars: true as const };
   if (lacks.length === 0) return traits;

@@ -7,25 +7,26 @@ export class EngineFailure extends Error {
     readonly status: number,
     body: string,
   ) {
-    super(messageOf(body));
+    super(parseErrorMessage(body));
   }
 }
 
-/** A request that got no response in time. */
+/** The error for a request that timed out. */
 export class EngineTimeout extends LabError {
-  /** @param what what the request does @param timeout in milliseconds */
-  constructor(what: string, timeout: number) {
-    super('engine/unreachable', `The container engine did not respond within ${timeout / 1000} s (${what}).`);
+  /** @param what what the request does, e.g. `start the node` */
+  constructor(what: string, timeoutMs: number) {
+    super('engine/unreachable', `The container engine did not respond within ${timeoutMs / 1000} s (${what}).`);
   }
 }
 
-const notRunning = /is not running|is paused|not running|container state improper|can only create exec sessions/i;
-const subnetTaken = /pool overlaps|subnet .*(already|is) (being )?used|overlaps with other/i;
+const notRunningPattern =
+  /is not running|is paused|not running|container state improper|can only create exec sessions/i;
+const subnetTakenPattern = /pool overlaps|subnet .*(already|is) (being )?used|overlaps with other/i;
 
 /**
- * Turns the error of a request into a LabError, with the engine's own message as `detail`.
+ * Converts the error of a Docker API request into a LabError, with the engine's own message as `detail`.
  * @param what what the request does, e.g. `start the node`
- * @param subnet for the message if the subnet is already used
+ * @param subnet named in the message if the subnet is already in use
  */
 export function toEngineError(thrown: unknown, what: string, subnet?: string): LabError {
   if (thrown instanceof LabError) return thrown;
@@ -40,7 +41,7 @@ export function toEngineError(thrown: unknown, what: string, subnet?: string): L
     return new LabError('engine/unreachable', `The container engine is not responding (${code ?? detail}).`, options);
   }
   const { status } = error;
-  if (subnetTaken.test(detail)) {
+  if (subnetTakenPattern.test(detail)) {
     const name = subnet === undefined ? 'The subnet' : `Subnet ${subnet}`;
     const message = `${name} is already used by another network. Nothing was created.`;
     return new LabError('engine/subnet-taken', message, options);
@@ -49,7 +50,7 @@ export function toEngineError(thrown: unknown, what: string, subnet?: string): L
     return new LabError('image/unavailable', `Image not found: ${detail}`, options);
   }
   if (status === 404) return new LabError('engine/not-found', `The engine could not ${what}: ${detail}`, options);
-  if (notRunning.test(detail)) {
+  if (notRunningPattern.test(detail)) {
     const state = /paused/i.test(detail) ? 'The node is paused' : 'The node is not running';
     return new LabError('node/not-running', `${state}: the engine could not ${what}.`, options);
   }
@@ -59,11 +60,11 @@ export function toEngineError(thrown: unknown, what: string, subnet?: string): L
   return new LabError('engine/refused', `The engine could not ${what}: ${detail}`, options);
 }
 
-function messageOf(body: string): string {
+function parseErrorMessage(body: string): string {
   try {
-    const answer: unknown = JSON.parse(body);
-    if (typeof answer === 'object' && answer !== null && 'message' in answer && typeof answer.message === 'string')
-      return answer.message.trim();
+    const parsed: unknown = JSON.parse(body);
+    if (typeof parsed === 'object' && parsed !== null && 'message' in parsed && typeof parsed.message === 'string')
+      return parsed.message.trim();
   } catch {
     // Old engines, and proxies in front of an engine, respond in plain text.
   }

@@ -14,7 +14,8 @@ interface EventLine {
 }
 
 /**
- * Reported actions of the engine, with the names used here. Podman says `remove` and `died` for `destroy` and `die`.
+ * Maps the engine's event actions to those of `EngineEvent`. Podman reports `remove` and `died` for `destroy` and
+ * `die`.
  */
 const actions: Readonly<Record<string, string>> = {
   create: 'create',
@@ -30,35 +31,38 @@ const actions: Readonly<Record<string, string>> = {
   oom: 'oom',
   connect: 'connect',
   disconnect: 'disconnect',
-  // Only of networks between virtual machines.
+  // Only Quorate's engine for virtual machines, which also serves this API, reports this action.
   links: 'links',
 };
 
-interface Follower {
+interface Subscriber {
   readonly onEvent: (event: EngineEvent) => void;
   readonly onEnd: () => void;
 }
 
-/** The events of one engine. All followers share one connection, which is open while there are any. */
+/**
+ * The event stream of a Docker-compatible engine. All subscribers share one connection, which stays open while there
+ * are any.
+ */
 export class DockerEvents {
-  readonly #followers = new Set<Follower>();
+  readonly #subscribers = new Set<Subscriber>();
   #stream: { readonly accepted: Promise<void>; readonly abort: AbortController } | null = null;
 
   constructor(private readonly api: DockerApi) {}
 
   /**
-   * Resolves when the engine has accepted the request. Later events are not missed.
+   * Subscribes to events. Resolves when the engine has accepted the request, after which no event is missed.
    * @throws LabError 'engine/unreachable'
    */
   async follow(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
-    const follower = { onEvent, onEnd };
-    this.#followers.add(follower);
-    signal.addEventListener('abort', () => this.#leave(follower), { once: true });
+    const subscriber = { onEvent, onEnd };
+    this.#subscribers.add(subscriber);
+    signal.addEventListener('abort', () => this.#unsubscribe(subscriber), { once: true });
     try {
       await this.#open();
     } catch (error) {
-      this.#leave(follower);
+      this.#unsubscribe(subscriber);
       throw error;
     }
   }
@@ -67,29 +71,29 @@ export class DockerEvents {
     if (this.#stream !== null) return this.#stream.accepted;
     const abort = new AbortController();
     const send = (event: EngineEvent) => {
-      for (const follower of [...this.#followers]) follower.onEvent(event);
+      for (const subscriber of [...this.#subscribers]) subscriber.onEvent(event);
     };
     const end = () => {
       this.#stream = null;
-      const followers = [...this.#followers];
-      this.#followers.clear();
-      for (const follower of followers) follower.onEnd();
+      const subscribers = [...this.#subscribers];
+      this.#subscribers.clear();
+      for (const subscriber of subscribers) subscriber.onEnd();
     };
     this.#stream = { accepted: followEvents(this.api, send, end, abort.signal), abort };
     return this.#stream.accepted;
   }
 
-  #leave(follower: Follower): void {
-    if (!this.#followers.delete(follower) || this.#followers.size > 0) return;
+  #unsubscribe(subscriber: Subscriber): void {
+    if (!this.#subscribers.delete(subscriber) || this.#subscribers.size > 0) return;
     this.#stream?.abort.abort();
     this.#stream = null;
   }
 }
 
 /**
- * Follows `/events` until the signal fires or the connection ends. Resolves when the engine has accepted the request.
- * Network events have no labels, so their lab is looked up. `connect` and `disconnect` are reported as events of the
- * node.
+ * Follows `/events` until the signal aborts or the connection closes. Resolves when the engine has accepted the
+ * request. Network events carry no labels, so their lab is looked up. `connect` and `disconnect` are reported as events
+ * of the node.
  */
 async function followEvents(
   api: DockerApi,
@@ -101,27 +105,27 @@ async function followEvents(
   const stream = await api.stream({
     method: 'GET',
     path: '/events',
-    // A label filter would drop all network events. Filtering by action leaves out events of execs: every command
-    // causes some.
+    // A label filter would drop all network events. Filtering by action excludes exec events, which every command
+    // causes.
     query: { filters: { type: ['container', 'network'], event: Object.keys(actions) } },
     what: 'follow events',
     signal,
   });
-  const names = new Names(api);
-  await names.addNetworks();
+  const lookup = new LabLookupCache(api);
+  await lookup.addNetworks();
   const stop = () => stream.destroy();
   signal.addEventListener('abort', stop, { once: true });
-  // One at a time, so that events stay in order although some need a lookup.
+  // Events are processed sequentially, so that they stay in order although some need a lookup.
   let queue = Promise.resolve();
-  let rest = '';
+  let partialLine = '';
   stream.setEncoding('utf8');
   stream.on('data', (text: string) => {
-    const lines = (rest + text).split('\n');
-    rest = lines.pop() ?? '';
+    const lines = (partialLine + text).split('\n');
+    partialLine = lines.pop() ?? '';
     for (const line of lines) {
       if (line.trim() === '') continue;
       queue = queue.then(async () => {
-        const event = await readEvent(JSON.parse(line) as EventLine, names);
+        const event = await readEvent(JSON.parse(line) as EventLine, lookup);
         if (event !== null && !signal.aborted) onEvent(event);
       });
     }
@@ -133,7 +137,7 @@ async function followEvents(
   });
 }
 
-async function readEvent(line: EventLine, names: Names): Promise<EngineEvent | null> {
+async function readEvent(line: EventLine, lookup: LabLookupCache): Promise<EngineEvent | null> {
   const id = line.Actor?.ID ?? '';
   const attributes = line.Actor?.Attributes ?? {};
   const action = actions[line.Action ?? ''];
@@ -142,29 +146,30 @@ async function readEvent(line: EventLine, names: Names): Promise<EngineEvent | n
   if (line.Type === 'network') {
     if (action === 'connect' || action === 'disconnect') {
       // Docker has the node in an attribute, Podman has it as the id.
-      const node = await names.node(attributes['container'] ?? id);
+      const node = await lookup.node(attributes['container'] ?? id);
       return node && { at, kind: 'node', action, ...node, exitCode: null };
     }
     const name = attributes['name'] ?? '';
-    const lab = await names.network(name, action === 'destroy');
+    const lab = await lookup.network(name, action === 'destroy');
     return lab === null ? null : { at, kind: 'network', action, lab, name, id, exitCode: null };
   }
-  const faulty = attributes[label.links] === undefined ? undefined : attributes[label.sidecarOf];
-  if (faulty !== undefined && action !== 'kill' && action !== 'stop')
-    return { at, kind: 'network', action: 'links', lab: faulty, name: attributes['name'] ?? '', id, exitCode: null };
+  // An event of a sidecar that applies link faults means that the faults of its lab may have changed.
+  const faultLab = attributes[label.links] === undefined ? undefined : attributes[label.sidecarOf];
+  if (faultLab !== undefined && action !== 'kill' && action !== 'stop')
+    return { at, kind: 'network', action: 'links', lab: faultLab, name: attributes['name'] ?? '', id, exitCode: null };
   const lab = attributes[label.lab];
   if (lab === undefined || lab === '') return null;
   const name = attributes[label.node] ?? attributes['name'] ?? '';
-  names.addNode(id, lab, name, action === 'destroy');
+  lookup.addNode(id, lab, name, action === 'destroy');
   const code = action === 'die' ? (attributes['exitCode'] ?? attributes['containerExitCode']) : undefined;
   return { at, kind: 'node', action, lab, name, id, exitCode: code === undefined ? null : Number(code) };
 }
 
 /**
- * Maps container ids and network names to their labs. Filled from passing events, and from the engine when something is
- * unknown.
+ * A cache that maps container ids and network names to their labs. It is filled from events, and from the engine on a
+ * miss.
  */
-class Names {
+class LabLookupCache {
   private readonly nodes = new Map<string, { readonly lab: string; readonly name: string; readonly id: string }>();
   private readonly networks = new Map<string, string>();
 
@@ -176,8 +181,8 @@ class Names {
   }
 
   async node(id: string): Promise<{ readonly lab: string; readonly name: string; readonly id: string } | null> {
-    const known = this.nodes.get(id);
-    if (known !== undefined || id === '') return known ?? null;
+    const cached = this.nodes.get(id);
+    if (cached !== undefined || id === '') return cached ?? null;
     const node = await inspectNode(this.api, id).catch(() => null);
     if (node !== null) this.addNode(node.id, node.lab, node.node, false);
     return this.nodes.get(id) ?? null;

@@ -3,10 +3,13 @@ import type { DockerApi } from './api.ts';
 import type { ImageFiles } from '../engine.ts';
 import { label } from '../labels.ts';
 
-/** Milliseconds after which a container that was created for an export counts as left behind by a killed process. */
-const leftBehind = 15 * 60_000;
+/** The age at which an export container is assumed to have been left behind by a killed process. */
+const staleAfterMs = 15 * 60_000;
 
-/** Reads an image for `EngineImages.files`. @throws LabError 'image/unavailable' */
+/**
+ * Implements `EngineImages.files`: inspects an image and offers its root file system as a tar stream.
+ * @throws LabError 'image/unavailable'
+ */
 export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFiles> {
   const {
     Id: id,
@@ -16,7 +19,10 @@ export async function imageFiles(api: DockerApi, tag: string): Promise<ImageFile
   return { id, architecture, config, writeTo: (target, signal) => exportTo(api, tag, target, signal) };
 }
 
-/** The engine only exports the files of a container, so this creates one, which never runs. */
+/**
+ * Writes an image's files to `target`. The engine can only export a container, so this creates one that is never
+ * started.
+ */
 async function exportTo(
   api: DockerApi,
   tag: string,
@@ -42,10 +48,10 @@ async function exportTo(
 
 async function removeLeftovers(api: DockerApi): Promise<void> {
   const what = 'remove a container that was left behind';
-  const found = await api.ask({ what }, (docker) =>
+  const containers = await api.ask({ what }, (docker) =>
     docker.listContainers({ all: true, filters: { label: [label.exported] } }),
   );
-  for (const { Id: id, Created: created } of found)
-    if (Date.now() - created * 1000 > leftBehind)
+  for (const { Id: id, Created: created } of containers)
+    if (Date.now() - created * 1000 > staleAfterMs)
       await api.ask({ what, accept: [404, 409] }, (docker) => docker.getContainer(id).remove());
 }

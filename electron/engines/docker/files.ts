@@ -4,9 +4,9 @@ import type { FileEnd } from '../../lib/file-end.ts';
 import { firstTarFile, packTar, tarFolder, tarNames } from '../../lib/tar.ts';
 
 /**
- * Writes files owned by root, and creates missing folders. Also works while the node is stopped.
- * @throws LabError 'input/invalid' for paths below `/run`, which is a tmpfs that the engine's archive call
- * cannot write to
+ * Writes files owned by root into a container, and creates missing folders. Works even while the node is stopped.
+ * @throws LabError 'input/invalid' for paths below `/run`, which is a tmpfs that the engine's archive API cannot write
+ *   to
  */
 export async function copyInto(
   api: DockerApi,
@@ -30,20 +30,26 @@ export async function copyInto(
   );
 }
 
-/** See `NodeAccess.copyEndFrom`. The engine sends all of the file. */
-export async function copyEndFrom(api: DockerApi, id: string, path: string, most: number): Promise<FileEnd | null> {
-  const archive = await archiveOf(api, id, path);
-  return archive === null ? null : firstTarFile(archive, most);
+/**
+ * Returns the last `maxBytes` of a file in a container, or null if it does not exist. The engine transfers the whole
+ * file.
+ */
+export async function copyEndFrom(api: DockerApi, id: string, path: string, maxBytes: number): Promise<FileEnd | null> {
+  const archive = await downloadArchive(api, id, path);
+  return archive === null ? null : firstTarFile(archive, maxBytes);
 }
 
-/** See `NodeAccess.copyFolderFrom`. */
+/** Reads the regular files directly in a container's folder, keyed by name. Returns null if the path does not exist. */
 export const copyFolderFrom = (
   api: DockerApi,
   id: string,
   path: string,
 ): Promise<ReadonlyMap<string, Uint8Array> | null> => readFolder(api, id, path, tarFolder);
 
-/** See `NodeAccess.namesIn`. The engine sends all that is below the folder. */
+/**
+ * Lists the entries of a container's folder, or returns null if the path does not exist. The engine transfers
+ * everything below the folder.
+ */
 export const namesIn = (api: DockerApi, id: string, path: string): Promise<readonly string[] | null> =>
   readFolder(api, id, path, tarNames);
 
@@ -53,15 +59,15 @@ async function readFolder<T>(
   path: string,
   read: (archive: NodeJS.ReadableStream) => Promise<T | null>,
 ): Promise<T | null> {
-  const archive = await archiveOf(api, id, path);
+  const archive = await downloadArchive(api, id, path);
   if (archive === null) return null;
-  const found = await read(archive);
-  if (found === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
-  return found;
+  const contents = await read(archive);
+  if (contents === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
+  return contents;
 }
 
-/** A tar of a file or folder; null if there is none. */
-async function archiveOf(api: DockerApi, id: string, path: string): Promise<NodeJS.ReadableStream | null> {
+/** Downloads a file or folder as a tar stream. Returns null if the path does not exist. */
+async function downloadArchive(api: DockerApi, id: string, path: string): Promise<NodeJS.ReadableStream | null> {
   try {
     return await api.ask({ what: 'read a file of the node' }, (docker) => docker.getContainer(id).getArchive({ path }));
   } catch (error) {

@@ -7,20 +7,20 @@ import type { Lack } from '../specs.ts';
 /** Reads the packet filter of this machine. Tests pass their own. */
 export interface PacketFilter {
   /**
-   * `1` if iptables also filters packets between ports of the same bridge; null if the kernel does not have this
-   * setting.
+   * Returns `1` if iptables also filters packets between ports of the same bridge, and null if the kernel does not have
+   * this setting.
    */
   bridged(): Promise<string | null>;
   /** Output of `iptables -S`; null without permission or without iptables. */
   rules(): Promise<string | null>;
-  /** Whether Podman has its rules in a table of nftables. It creates them with its first network. */
+  /** Checks whether Podman keeps its rules in an nftables table. It creates them along with its first network. */
   usesNftables(): Promise<boolean>;
 }
 
-/** The output of a program; null if it fails. */
-async function run(program: string, ...words: readonly string[]): Promise<string | null> {
+/** Runs a program and returns its stdout, or null if it fails. */
+async function run(program: string, ...args: readonly string[]): Promise<string | null> {
   const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-  return promisify(execFile)(program, words, { env, timeout: 2000 }).then(
+  return promisify(execFile)(program, args, { env, timeout: 2000 }).then(
     ({ stdout }) => stdout,
     () => null,
   );
@@ -37,38 +37,42 @@ const acceptsBetween = /^(-i podman\+ )?(-o podman\+ )?-j ACCEPT$/m;
 const acceptsOut = /^(-i podman\+ )?-j ACCEPT$/m;
 
 /**
- * The rules of a chain and of those that it always jumps to, such as DOCKER-USER, without the names of their chains and
- * without comments.
+ * Collects the rules of a chain and of the chains that it jumps to unconditionally, such as DOCKER-USER, without chain
+ * names and comments.
  */
-function rulesOf(all: string, chain: string): string {
+function collectChainRules(allRules: string, chain: string): string {
   const start = `-A ${chain} `;
-  const own = all.split('\n').filter((line) => line.startsWith(start));
-  const rules = own.map((line) => line.slice(start.length).replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, ''));
-  // iptables refuses loops of jumps.
+  const chainLines = allRules.split('\n').filter((line) => line.startsWith(start));
+  const rules = chainLines.map((line) =>
+    line.slice(start.length).replace(/-m comment --comment ("(\\.|[^"\\])*"|\S+) /, ''),
+  );
+  // The recursion terminates because iptables rejects loops of jumps.
   const jumpedTo = rules.flatMap((rule) => /^-j (\S+)$/.exec(rule)?.[1] ?? []);
-  return [...rules, ...jumpedTo.map((next) => rulesOf(all, next))].join('\n');
+  return [...rules, ...jumpedTo.map((next) => collectChainRules(allRules, next))].join('\n');
 }
 
 /**
- * Docker sets the policy of FORWARD to DROP. That hits rootful Podman in two ways; rootless Podman has its bridges in a
- * network namespace.
- * - With iptables, netavark adds rules that accept traffic of its networks, but not of internal ones: the underlay of
- *   OVN labs, and the only network of LXD labs. If iptables also filters bridged packets, these networks do not work.
- * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. What that accepts is still dropped by
- *   FORWARD, so nodes also have no way out (github.com/containers/netavark issue 977).
- * @returns at most one; without abilities and a fix if the filter could not be read
+ * Detects whether this machine's firewall drops the traffic of Podman nodes. Docker sets the policy of the FORWARD
+ * chain to DROP, which affects rootful Podman in two ways; rootless Podman has its bridges in a separate network
+ * namespace.
+ * - With iptables, netavark adds rules that accept the traffic of its networks, but not of internal ones: the underlay
+ *   of OVN labs, and the only network of LXD labs. If iptables also filters bridged packets, these networks do not
+ *   work.
+ * - With nftables (Debian 13, Fedora 41), netavark has a table of its own. Packets that it accepts are still dropped by
+ *   FORWARD, so nodes cannot reach external networks either (github.com/containers/netavark issue 977).
+ * @returns at most one entry, which has no abilities and no fix if the rules could not be read
  */
 export async function forwardingLacks(filter: PacketFilter = thisMachine): Promise<readonly Lack[]> {
   const [bridged, usesNftables] = await Promise.all([filter.bridged(), filter.usesNftables()]);
   const filtersBridges = bridged?.trim() === '1';
   if (!filtersBridges && !usesNftables) return [];
-  const all = await filter.rules();
-  if (all === null) {
+  const allRules = await filter.rules();
+  if (allRules === null) {
     const message = 'The packet filter of this machine might drop traffic of Podman nodes.';
     return [{ abilities: [], message, why: 'Only root can read its rules.', fix: '' }];
   }
-  if (!/^-P FORWARD DROP$/m.test(all)) return [];
-  const chain = rulesOf(all, 'FORWARD');
+  if (!/^-P FORWARD DROP$/m.test(allRules)) return [];
+  const chain = collectChainRules(allRules, 'FORWARD');
   const isCutOff = usesNftables && !acceptsOut.test(chain);
   const dropsBetween = filtersBridges && !acceptsBetween.test(chain);
   if (!isCutOff && !dropsBetween) return [];

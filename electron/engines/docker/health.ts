@@ -7,15 +7,15 @@ import { forwardingLacks } from './forwarding.ts';
 import { notesOf } from '../lacks.ts';
 import type { Lack } from '../specs.ts';
 
-interface VersionAnswer {
+interface VersionResponse {
   readonly Version: string;
   readonly ApiVersion: string;
   readonly MinAPIVersion?: string;
   readonly Components?: readonly { readonly Name: string }[];
 }
 
-interface InfoAnswer {
-  /** Docker's is stable, Podman's is new in each response. */
+interface InfoResponse {
+  /** Docker's id is stable, whereas Podman generates a new one for each response. */
   readonly ID?: string;
   /** Host name. */
   readonly Name?: string;
@@ -26,39 +26,40 @@ interface InfoAnswer {
   readonly SecurityOptions?: readonly string[] | null;
   /** Only Podman has this. Version 4.3 has no `name=rootless`. */
   readonly Rootless?: boolean;
-  /** These three are only true of Docker. `none` if containers get no cgroups. */
+  /** This field and the next two are only reliable for Docker. The driver is `none` if containers get no cgroups. */
   readonly CgroupDriver?: string;
   readonly MemoryLimit?: boolean;
   readonly PidsLimit?: boolean;
 }
 
 /** Part of the response to Podman's own `GET /libpod/info` (4.3, 5.4, 5.8). */
-interface PodmanAnswer {
+interface PodmanInfoResponse {
   readonly host?: {
     readonly cgroupVersion: string;
-    /** Those that its user may use. */
+    /** The cgroup controllers that Podman's user may use. */
     readonly cgroupControllers: readonly string[] | null;
     readonly ociRuntime: { readonly version: string };
   };
 }
 
+/** What a health check learns about a Docker or Podman engine. */
 export interface EngineFacts {
   readonly health: EngineHealth;
-  /** Each is also a note of `health`. */
+  /** The unsupported features, each of which is also a note in `health`. */
   readonly lacks: readonly Lack[];
-  /** The same for each socket of this engine. */
+  /** Identifies the engine, whichever socket it is reached through. */
   readonly identity: string;
   /** The API version to use, e.g. `1.41`. */
   readonly apiVersion: string | undefined;
 }
 
-/** Quorate was written for the API of Docker 20.10 (1.41) to 25 (1.44). Later engines still have the last one. */
-const newestKnown = '1.44';
+/** Quorate targets the API of Docker 20.10 (1.41) to 25 (1.44). Later engines still support 1.44. */
+const newestKnownApiVersion = '1.44';
 
 const selinuxSetting = 'container_use_devices';
 
 /**
- * Version, size and kind of the engine.
+ * Queries an engine for its version, kind (Docker or Podman), resources and unsupported features.
  * @param options `isLocal`: whether it runs on this machine, so that problems of this machine affect its nodes
  * @throws LabError 'engine/unreachable' | 'engine/denied', within 12 s
  */
@@ -66,8 +67,8 @@ export async function readEngine(
   api: Pick<DockerApi, 'json'>,
   { tried, isLocal }: { readonly tried: readonly string[]; readonly isLocal: boolean },
 ): Promise<EngineFacts> {
-  // dockerode's `version` and `info` cannot choose the version of the API, and their types lack Podman's fields.
-  const version = await api.json<VersionAnswer>({
+  // dockerode's `version` and `info` cannot choose the API version, and their types lack Podman's fields.
+  const version = await api.json<VersionResponse>({
     method: 'GET',
     path: '/version',
     what: 'read its version',
@@ -77,23 +78,29 @@ export async function readEngine(
   const path = apiVersion === undefined ? '/info' : `/v${apiVersion}/info`;
   const podman = (version.Components ?? []).some(({ Name: name }) => /podman/i.test(name));
   const call = { method: 'GET', what: 'read its properties', timeout: 6000 } as const;
-  const [info, own] = await Promise.all([
-    api.json<InfoAnswer>({ ...call, path }),
-    podman ? api.json<PodmanAnswer>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
+  const [info, podmanInfo] = await Promise.all([
+    api.json<InfoResponse>({ ...call, path }),
+    podman ? api.json<PodmanInfoResponse>({ ...call, path: '/v4.0.0/libpod/info', accept: [404] }) : null,
   ]);
-  const has = (name: string) => (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
-  const rootless = has('rootless') || info.Rootless === true;
+  const hasSecurityOption = (name: string) =>
+    (info.SecurityOptions ?? []).some((option) => option.split(',')[0] === `name=${name}`);
+  const rootless = hasSecurityOption('rootless') || info.Rootless === true;
   const affectsNodes = isLocal && process.platform === 'linux';
   const title = podman ? 'Podman' : 'Docker';
   const tun = affectsNodes && rootless ? await tunProblem() : null;
-  // A socket here can also lead into a virtual machine or a container, which has a packet filter and a policy of its
-  // own.
+  // A local socket can also lead into a virtual machine or a container, which has its own firewall and SELinux policy.
+  // Matching host names rule that out.
   const sharesRules = affectsNodes && info.Name === hostname();
   const lacks = [
     ...(sharesRules && podman && !rootless ? await forwardingLacks() : []),
-    ...(sharesRules && has('selinux') ? await selinuxLacks() : []),
+    ...(sharesRules && hasSecurityOption('selinux') ? await selinuxLacks() : []),
     ...(sharesRules ? await ipv6Lacks() : []),
-    ...lacksOf({ title, rootless, tun, ...(own === null ? dockerSetUp(info) : podmanSetUp(own, rootless)) }),
+    ...lacksOf({
+      title,
+      rootless,
+      tun,
+      ...(podmanInfo === null ? readDockerSetup(info) : readPodmanSetup(podmanInfo, rootless)),
+    }),
   ];
   const identity = podman ? `podman ${info.Name} ${info.DockerRootDir}` : `docker ${info.ID}`;
   const health: EngineHealth = {
@@ -103,7 +110,7 @@ export async function readEngine(
     apiVersion: version.ApiVersion,
     cores: info.NCPU,
     memoryMiB: Math.round(info.MemTotal / (1024 * 1024)),
-    ...(has('apparmor') ? { appArmor: true as const } : {}),
+    ...(hasSecurityOption('apparmor') ? { appArmor: true as const } : {}),
     tried,
     message: `${title} ${version.Version} is ready.`,
     fix: '',
@@ -112,35 +119,38 @@ export async function readEngine(
   return { health, lacks, identity, apiVersion };
 }
 
-type OwnSetUp = Omit<EngineSetUp, 'title' | 'rootless' | 'tun'>;
+type EngineSpecificSetup = Omit<EngineSetUp, 'title' | 'rootless' | 'tun'>;
 
-const dockerSetUp = (info: InfoAnswer): OwnSetUp => ({
+const readDockerSetup = (info: InfoResponse): EngineSpecificSetup => ({
   hasCgroups: info.CgroupDriver !== 'none',
   limitsMemory: info.MemoryLimit !== false,
   limitsProcesses: info.PidsLimit !== false,
   runtime: '',
 });
 
-const podmanSetUp = ({ host }: PodmanAnswer, rootless: boolean): OwnSetUp => ({
+const readPodmanSetup = ({ host }: PodmanInfoResponse, rootless: boolean): EngineSpecificSetup => ({
   hasCgroups: !rootless || host?.cgroupVersion !== 'v1',
   limitsMemory: host?.cgroupControllers?.includes('memory') ?? true,
   limitsProcesses: host?.cgroupControllers?.includes('pids') ?? true,
   runtime: host?.ociRuntime.version ?? '',
 });
 
-/** The newest version that both sides know. Paths without a version are deprecated (Engine API, "Versioning"). */
-function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionAnswer): string | undefined {
+/**
+ * Chooses the newest API version that both the engine and Quorate support. Paths without a version are deprecated
+ * (Engine API, "Versioning").
+ */
+function chooseVersion({ ApiVersion: newest, MinAPIVersion: oldest }: VersionResponse): string | undefined {
   const minor = (version: string | undefined) => Number(/^1\.(\d+)$/.exec(version ?? '')?.[1]);
   if (Number.isNaN(minor(newest))) return undefined;
-  if (minor(newest) <= minor(newestKnown)) return newest;
-  return minor(oldest) > minor(newestKnown) ? oldest : newestKnown;
+  if (minor(newest) <= minor(newestKnownApiVersion)) return newest;
+  return minor(oldest) > minor(newestKnownApiVersion) ? oldest : newestKnownApiVersion;
 }
 
 /**
- * With SELinux, containers cannot open devices, even if the engine gives them one. Nodes with Open vSwitch need
- * `/dev/net/tun`.
- * @param read a file of `/sys/fs/selinux`; null if it is missing. `enforce` is `0` if denials are only logged, and a
- *   boolean is `CURRENT PENDING`
+ * Detects whether SELinux prevents containers from opening devices, which it does even for devices that the engine
+ * grants. Nodes with Open vSwitch need `/dev/net/tun`.
+ * @param read reads a file in `/sys/fs/selinux`, or returns null if it is missing. `enforce` is `0` if denials are only
+ *   logged, and a boolean has the format `CURRENT PENDING`
  */
 export async function selinuxLacks(
   read: (file: string) => Promise<string | null> = (file) =>

@@ -13,21 +13,25 @@ interface ProgressLine {
   readonly status?: string;
   readonly id?: string;
   readonly error?: string;
-  /** The same. Podman 6 sends only this. */
+  /** The error message again. Podman 6 sends only this form. */
   readonly errorDetail?: { readonly message?: string };
 }
 
-/** Last lines of the log that are part of the error when a build fails. */
+/** How many of the last log lines are included in the error when a build fails. */
 const logLines = 40;
 
+/** Checks whether the Docker or Podman engine has an image with this tag. */
 export async function hasImage(api: DockerApi, tag: string): Promise<boolean> {
-  const answer = await api.ask({ what: `inspect the image ${tag}`, accept: [404] }, (docker) =>
+  const response = await api.ask({ what: `inspect the image ${tag}`, accept: [404] }, (docker) =>
     docker.getImage(tag).inspect(),
   );
-  return answer.Id !== undefined;
+  return response.Id !== undefined;
 }
 
-/** @throws LabError 'image/unavailable' when no registry has it or none can be reached */
+/**
+ * Pulls an image and reports its progress to `onLine`.
+ * @throws LabError 'image/unavailable' when no registry has it or none can be reached
+ */
 export async function pullImage(
   api: DockerApi,
   tag: string,
@@ -39,7 +43,7 @@ export async function pullImage(
     const stream = await api.ask({ what: `pull the image ${tag}`, signal }, (docker) =>
       docker.createImage({ fromImage, tag: version }),
     );
-    await follow(stream, signal, (line) => {
+    await readProgress(stream, signal, (line) => {
       // Progress bars would be hundreds of lines, so only the stages of a layer are passed on.
       if (line.status !== undefined && !/^(Downloading|Extracting|Waiting|Verifying)/.test(line.status)) {
         onLine(line.id === undefined ? line.status : `${line.id}: ${line.status}`);
@@ -60,11 +64,11 @@ export async function importImage(api: DockerApi, source: ImageSource, signal: A
   const stream = await api.ask({ what: `import the image ${source.tag}`, timeout: 600_000, signal }, (docker) =>
     docker.importImage(source.tar, { repo: source.tag }),
   );
-  await follow(stream, signal, () => undefined);
+  await readProgress(stream, signal, () => undefined);
 }
 
 /**
- * Builds with the classic builder.
+ * Builds an image with the classic builder (not BuildKit).
  * @param buildargs e.g. the proxies
  * @throws LabError 'image/build-failed' with the end of the log
  */
@@ -76,7 +80,7 @@ export async function buildImage(
   signal: AbortSignal,
 ): Promise<void> {
   const log: string[] = [];
-  const keep = (line: string) => {
+  const recordLine = (line: string) => {
     log.push(line);
     if (log.length > logLines) log.shift();
     onLine(line);
@@ -90,10 +94,10 @@ export async function buildImage(
         ...(Object.keys(buildargs).length === 0 ? {} : { buildargs }),
       }),
     );
-    await follow(stream, signal, (line) => {
+    await readProgress(stream, signal, (line) => {
       // The engine colours the stderr of a build step red.
       const text = stripVTControlCharacters(line.stream ?? '');
-      for (const each of text.split('\n')) if (each.trim() !== '') keep(each.trimEnd());
+      for (const each of text.split('\n')) if (each.trim() !== '') recordLine(each.trimEnd());
     });
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled' || error.code === 'engine/unreachable') throw error;
@@ -104,58 +108,60 @@ export async function buildImage(
   }
 }
 
-/** Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
+/** Removes an image. Succeeds if there is no such image. @throws LabError 'engine/conflict' while a node uses it */
 export async function removeImage(api: DockerApi, tag: string): Promise<void> {
   await api.ask({ what: `remove the image ${tag}`, accept: [404] }, (docker) => docker.getImage(tag).remove());
 }
 
-/** Tries of a list of images. */
-const tries = 5;
+/** How often listing images is attempted. */
+const maxListAttempts = 5;
 
-/** Lists images. Docker 20.10 fails with `No such image` if one is removed while it lists them. */
+/** Lists images, with retries: Docker 20.10 fails with `No such image` if one is removed during the listing. */
 export async function allImages(
   api: Pick<DockerApi, 'ask'>,
   filters?: Record<string, string[]>,
 ): Promise<readonly ImageInfo[]> {
-  for (let left = tries - 1; ; left--) {
+  for (let retriesLeft = maxListAttempts - 1; ; retriesLeft--) {
     try {
       return await api.ask({ what: 'list images' }, (docker) =>
         docker.listImages(filters === undefined ? {} : { filters }),
       );
     } catch (error) {
-      if (left === 0 || !(error instanceof LabError) || error.code !== 'image/unavailable') throw error;
+      if (retriesLeft === 0 || !(error instanceof LabError) || error.code !== 'image/unavailable') throw error;
     }
   }
 }
 
 /**
- * All images named `quorate/…`, with the containers and snapshots based on them. Podman adds a registry to image names.
+ * Lists all images named `quorate/…`, with the containers and snapshots based on them. The registry that Podman
+ * prefixes to image names is stripped.
  */
 export async function listImages(api: DockerApi): Promise<readonly FoundImage[]> {
   const [images, containers] = await Promise.all([
     allImages(api),
     api.ask({ what: 'list containers' }, (docker) => docker.listContainers({ all: true })),
   ]);
-  const bare = (id: string) => id.replace(/^sha256:/, '');
-  const nodeImage = (tag: string | undefined) =>
+  const stripDigestPrefix = (id: string) => id.replace(/^sha256:/, '');
+  const toQuorateTag = (tag: string | undefined) =>
     /^(?:(?:docker\.io|localhost)\/)?(quorate\/.+)$/.exec(tag ?? '')?.[1] ?? '';
   const snapshots = images.flatMap(({ RepoTags: tags, Labels: labels }) =>
     labels?.[label.snapshot] === undefined || (tags ?? []).length === 0
       ? []
       : [
           {
-            of: nodeImage(labels[label.image]),
+            of: toQuorateTag(labels[label.image]),
             name: `snapshot ${labels[label.snapshot]} of ${labels[label.snapshotOf]}`,
           },
         ],
   );
   return images
     .flatMap(({ Id: id, RepoTags: tags }) => {
-      const ours = (tags ?? []).map(nodeImage).filter((tag) => tag !== '');
-      return ours.map((tag) => {
+      const quorateTags = (tags ?? []).map(toQuorateTag).filter((tag) => tag !== '');
+      return quorateTags.map((tag) => {
         // A restored node runs on its saved disk, whose layers build on the original node image.
         const users = containers.filter(
-          ({ ImageID: of, Labels: labels }) => bare(of) === bare(id) || nodeImage(labels?.[label.image]) === tag,
+          ({ ImageID: of, Labels: labels }) =>
+            stripDigestPrefix(of) === stripDigestPrefix(id) || toQuorateTag(labels?.[label.image]) === tag,
         );
         const names = users.map(({ Names: [name = ''] }) => name.replace(/^\//, ''));
         const saved = snapshots.filter(({ of }) => of === tag).map(({ name }) => name);
@@ -166,24 +172,25 @@ export async function listImages(api: DockerApi): Promise<readonly FoundImage[]>
 }
 
 /**
- * Reads JSON lines to the end. dockerode's `followProgress` would keep them all, and takes no signal.
+ * Reads a stream of JSON progress lines to its end. dockerode's `followProgress` would retain them all, and takes no
+ * signal.
  * @throws LabError 'engine/refused' if a line reports an error, 'cancelled'
  */
-async function follow(
+async function readProgress(
   stream: NodeJS.ReadableStream,
   signal: AbortSignal,
   onLine: (line: ProgressLine) => void,
 ): Promise<void> {
   const stop = () => (stream as Readable).destroy();
   signal.addEventListener('abort', stop, { once: true });
-  let rest = '';
+  let partialLine = '';
   try {
     for await (const text of stream.setEncoding('utf8')) {
-      const lines = (rest + String(text)).split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) takeLine(line, onLine);
+      const lines = (partialLine + String(text)).split('\n');
+      partialLine = lines.pop() ?? '';
+      for (const line of lines) handleLine(line, onLine);
     }
-    takeLine(rest, onLine);
+    handleLine(partialLine, onLine);
   } catch (error) {
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     if (error instanceof LabError) throw error;
@@ -194,7 +201,7 @@ async function follow(
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
 }
 
-function takeLine(text: string, onLine: (line: ProgressLine) => void): void {
+function handleLine(text: string, onLine: (line: ProgressLine) => void): void {
   if (text.trim() === '') return;
   const line = JSON.parse(text) as ProgressLine;
   const error = line.error ?? line.errorDetail?.message;

@@ -1,7 +1,7 @@
 import { access, constants } from 'node:fs/promises';
 import type { Ability, Lack } from '../specs.ts';
 
-/** How a container engine is set up. */
+/** The configuration of a container engine that determines which features it supports. */
 export interface EngineSetUp {
   readonly title: 'Docker' | 'Podman';
   readonly rootless: boolean;
@@ -11,23 +11,29 @@ export interface EngineSetUp {
   readonly limitsProcesses: boolean;
   /** Output of `--version` of Podman's OCI runtime, e.g. `runc version 1.4.0`. Empty for Docker. */
   readonly runtime: string;
-  /** Why this user cannot open /dev/net/tun; null if they can, or if that does not matter. */
+  /** Why this user cannot open /dev/net/tun; null if they can, or if it does not matter. */
   readonly tun: 'missing' | 'denied' | null;
 }
 
-/** What an engine cannot do. */
-export function lacksOf(setUp: EngineSetUp): readonly Lack[] {
-  return [...withoutTun(setUp), ...withoutCgroups(setUp), ...withNewRunc(setUp), ...withoutRoot(setUp)];
+/**
+ * Lists the features that a Docker or Podman engine with this configuration does not support, each with a reason and a
+ * fix.
+ */
+export function lacksOf(setup: EngineSetUp): readonly Lack[] {
+  return [...checkTun(setup), ...checkCgroups(setup), ...checkRuncVersion(setup), ...checkRootless(setup)];
 }
 
-/** See `EngineSetUp.tun`. */
+/** Checks whether this user can open the tun device. Returns the problem, or null if there is none. */
 export const tunProblem = (path = '/dev/net/tun'): Promise<EngineSetUp['tun']> =>
   access(path, constants.R_OK | constants.W_OK).then(
     () => null,
     ({ code }: NodeJS.ErrnoException) => (code === 'ENOENT' ? 'missing' : 'denied'),
   );
 
-/** For an engine on this machine's kernel. Without IPv6, a container that asks for it would not start. */
+/**
+ * Detects whether this machine's kernel has no IPv6, in which case a container that requests it would not start. Only
+ * applies to a local engine.
+ */
 export const ipv6Lacks = (path = '/proc/sys/net/ipv6'): Promise<readonly Lack[]> =>
   access(path).then(
     () => [],
@@ -41,8 +47,8 @@ export const ipv6Lacks = (path = '/proc/sys/net/ipv6'): Promise<readonly Lack[]>
     ],
   );
 
-/** pasta and slirp4netns, which connect the networks of a rootless engine, use a tap device. */
-function withoutTun({ title, tun }: EngineSetUp): readonly Lack[] {
+/** A rootless engine connects its networks through pasta or slirp4netns, which need a tap device. */
+function checkTun({ title, tun }: EngineSetUp): readonly Lack[] {
   if (tun === null) return [];
   return [
     {
@@ -54,7 +60,7 @@ function withoutTun({ title, tun }: EngineSetUp): readonly Lack[] {
   ];
 }
 
-function withoutCgroups({ title, rootless, hasCgroups, limitsMemory, limitsProcesses }: EngineSetUp): readonly Lack[] {
+function checkCgroups({ title, rootless, hasCgroups, limitsMemory, limitsProcesses }: EngineSetUp): readonly Lack[] {
   if (!hasCgroups)
     return [
       {
@@ -83,10 +89,10 @@ function withoutCgroups({ title, rootless, hasCgroups, limitsMemory, limitsProce
 }
 
 /**
- * Podman can only protect the host's settings by hiding them (`docker/needs.ts`), and runc 1.3 and later read
- * /proc/sys/kernel/cap_last_cap after that.
+ * Reports runc 1.3 and later as incompatible with `net-settings`. Podman can protect the host's kernel settings only by
+ * masking them (`docker/needs.ts`), and these versions read /proc/sys/kernel/cap_last_cap after the masking.
  */
-function withNewRunc({ runtime }: EngineSetUp): readonly Lack[] {
+function checkRuncVersion({ runtime }: EngineSetUp): readonly Lack[] {
   const [, major = '0', minor = '0'] = /^runc version (\d+)\.(\d+)/.exec(runtime) ?? [];
   if (Number(major) < 1 || (Number(major) === 1 && Number(minor) < 3)) return [];
   return [
@@ -99,7 +105,7 @@ function withNewRunc({ runtime }: EngineSetUp): readonly Lack[] {
   ];
 }
 
-function withoutRoot({ title, rootless }: EngineSetUp): readonly Lack[] {
+function checkRootless({ title, rootless }: EngineSetUp): readonly Lack[] {
   if (!rootless) return [];
   return [
     {

@@ -4,39 +4,39 @@ import type { LargeFile } from '../node-access.ts';
 import type { DockerApi } from './api.ts';
 
 /** A tar archive consists of blocks of this size, and ends with two empty ones. */
-const block = 512;
+const blockBytes = 512;
 
 /**
- * See `NodeAccess.copyLargeInto`. The input of a command passes through containerd's shim, which doubles the processor
- * time.
+ * Uploads a large file into a container as a streamed tar, through the engine's archive API. Piping it into a command
+ * would pass it through containerd's shim, which doubles the CPU time.
  */
 export async function copyLargeInto(api: DockerApi, id: string, file: LargeFile, signal: AbortSignal): Promise<true> {
   const { Header } = await import('tar/header');
-  const { path, content, ...facts } = file;
+  const { path, content, ...metadata } = file;
   const { dir, base } = posix.parse(path);
-  const header = Buffer.alloc(block);
-  new Header({ ...facts, path: base, type: 'File', mtime: new Date() }).encode(header);
+  const header = Buffer.alloc(blockBytes);
+  new Header({ ...metadata, path: base, type: 'File', mtime: new Date() }).encode(header);
   function* chunks() {
     yield header;
-    let missing = facts.size;
+    let remainingBytes = metadata.size;
     for (const chunk of content) {
-      missing -= chunk.length;
+      remainingBytes -= chunk.length;
       yield chunk;
     }
-    if (missing !== 0) throw new Error('The file has another size than was announced.');
-    yield Buffer.alloc(((block - (facts.size % block)) % block) + 2 * block);
+    if (remainingBytes !== 0) throw new Error('The file has another size than was announced.');
+    yield Buffer.alloc(((blockBytes - (metadata.size % blockBytes)) % blockBytes) + 2 * blockBytes);
   }
-  const archive = new Unbuffered(chunks());
+  const archive = new UnbufferedStream(chunks());
   const call = { method: 'PUT', path: `/containers/${id}/archive`, query: { path: dir }, file: archive, signal };
   await api.json({ ...call, what: 'write a file into the node', timeout: 120_000 }).finally(() => archive.destroy());
   return true;
 }
 
 /**
- * Takes a chunk only when the one before is written, so that they can share a buffer. Collecting new ones would cost
- * more than all the rest.
+ * A stream that takes the next chunk only after the previous one has been written, so that all chunks can share one
+ * buffer. Allocating and garbage-collecting a buffer for each would cost more than the transfer itself.
  */
-class Unbuffered extends Readable {
+class UnbufferedStream extends Readable {
   constructor(private readonly chunks: Iterable<Uint8Array>) {
     super();
   }

@@ -7,15 +7,16 @@ import { savedImage, savedVolume } from '../snapshot-names.ts';
 import { needsWords, networkSettings } from './needs.ts';
 import { networkOptions } from './network-options.ts';
 
-const engineLine = (cli: string, words: readonly string[]): string => `${cli} ${shellLine(words)}`;
+const formatCommand = (cli: string, args: readonly string[]): string => `${cli} ${shellLine(args)}`;
 
 /**
- * What a user would type for Docker or Podman.
+ * Creates the formatter for the `docker` or `podman` shell commands that are equivalent to Quorate's API calls. They
+ * are shown to users and written into exported scripts.
  * @param cli the command with its options, e.g. `docker --context far`
- * @param lacks of the engine. Limits that it cannot set are left out
+ * @param lacks the engine's unsupported features. Resource limits that it cannot set are left out
  */
 export function dockerLines(cli: string, lacks: readonly Lack[] = []): ScriptLines {
-  const line = (...words: readonly string[]) => engineLine(cli, words);
+  const line = (...args: readonly string[]) => formatCommand(cli, args);
   return {
     actions: {
       start: [`${cli} start {node}`],
@@ -43,38 +44,41 @@ export function dockerLines(cli: string, lacks: readonly Lack[] = []): ScriptLin
     startAll: (nodes) => line('start', ...nodes),
     exec: (node, hasInput) => line('exec', ...(hasInput ? ['-i'] : []), node),
     removeLab: (lab, hasVolumes) => {
-      const ofLab = `--quiet --filter label=${label.lab}=${lab}`;
+      const labFilter = `--quiet --filter label=${label.lab}=${lab}`;
       return [
-        `${cli} rm --force --volumes $(${cli} ps --all ${ofLab})`,
-        `${cli} network rm $(${cli} network ls ${ofLab})`,
-        ...(hasVolumes ? [`${cli} volume rm $(${cli} volume ls ${ofLab})`] : []),
+        `${cli} rm --force --volumes $(${cli} ps --all ${labFilter})`,
+        `${cli} network rm $(${cli} network ls ${labFilter})`,
+        ...(hasVolumes ? [`${cli} volume rm $(${cli} volume ls ${labFilter})`] : []),
       ];
     },
   };
 }
 
-/** E.g. `docker network create --subnet 172.28.31.0/24 --label … ovn-raft-1-mgmt`. */
+/** Formats e.g. `docker network create --subnet 172.28.31.0/24 --label … ovn-raft-1-mgmt`. */
 function networkLine(cli: string, network: NetworkSpec): string {
   const options = networkOptions(network, cli === 'podman' ? 'podman' : 'docker');
-  return engineLine(cli, [
+  return formatCommand(cli, [
     'network',
     'create',
     '--subnet',
     network.subnet,
     ...(network.internal ? ['--internal'] : []),
     ...Object.entries(options).flatMap(([key, value]) => ['--opt', `${key}=${value}`]),
-    ...labelWords(network.labels),
+    ...toLabelArgs(network.labels),
     network.name,
   ]);
 }
 
-/** Docker before 25 accepts only one network at creation, so each further network needs its own command. */
+/**
+ * Formats the commands that create a node and its volumes. Docker before 25 accepts only one network at creation, so
+ * each further network needs its own command.
+ */
 function createLines(cli: string, node: NodeSpec, lacks: readonly Lack[]): readonly string[] {
-  const can = (wanted: Ability) => !lacks.some(({ abilities }) => abilities.includes(wanted));
+  const isSupported = (ability: Ability) => !lacks.some(({ abilities }) => abilities.includes(ability));
   const [first, ...more] = node.networks;
   const volumes = node.volumes ?? [];
-  const owner = labelWords({ [label.lab]: node.lab, [label.node]: node.node });
-  const create = engineLine(cli, [
+  const ownerLabels = toLabelArgs({ [label.lab]: node.lab, [label.node]: node.node });
+  const create = formatCommand(cli, [
     'create',
     '--init',
     '--name',
@@ -88,33 +92,35 @@ function createLines(cli: string, node: NodeSpec, lacks: readonly Lack[]): reado
     ...volumes.flatMap(({ name, path }) => ['--mount', `type=volume,source=${name},target=${path}`]),
     '--tmpfs',
     '/run',
-    ...(can('memory-limit') ? ['--memory', `${node.memoryMiB}m`, '--memory-swap', `${node.memoryMiB}m`] : []),
+    ...(isSupported('memory-limit') ? ['--memory', `${node.memoryMiB}m`, '--memory-swap', `${node.memoryMiB}m`] : []),
     '--ulimit',
     'nofile=4096',
-    ...(can('process-limit') ? ['--pids-limit', String(node.pids)] : []),
+    ...(isSupported('process-limit') ? ['--pids-limit', String(node.pids)] : []),
     ...Object.entries(node.environment).flatMap(([key, value]) => ['--env', `${key}=${value}`]),
-    ...labelWords(node.labels),
+    ...toLabelArgs(node.labels),
     node.snapshot === undefined ? node.image : savedImage({ lab: node.lab, name: node.snapshot }, node.node),
   ]);
   return [
     ...(node.takesOver === true
       ? []
-      : volumes.map(({ name }) => engineLine(cli, ['volume', 'create', ...owner, name]))),
+      : volumes.map(({ name }) => formatCommand(cli, ['volume', 'create', ...ownerLabels, name]))),
     ...(node.snapshot === undefined
       ? []
       : volumes.map(({ name }) =>
           copyVolumeLine(cli, savedVolume(name, { lab: node.lab, name: node.snapshot ?? '' }), name, node.image),
         )),
     create,
-    ...more.map((network) => engineLine(cli, ['network', 'connect', '--ip', network.address, network.name, node.name])),
+    ...more.map((network) =>
+      formatCommand(cli, ['network', 'connect', '--ip', network.address, network.name, node.name]),
+    ),
   ];
 }
 
 function copyVolumeLine(cli: string, from: string, to: string, image: string): string {
   const options = ['--rm', '--network', 'none', '--volume', `${from}:/from:ro`, '--volume', `${to}:/to`];
-  return engineLine(cli, ['run', ...options, '--entrypoint', 'cp', image, '--archive', '/from/.', '/to/']);
+  return formatCommand(cli, ['run', ...options, '--entrypoint', 'cp', image, '--archive', '/from/.', '/to/']);
 }
 
-function labelWords(labels: Readonly<Record<string, string>>): readonly string[] {
+function toLabelArgs(labels: Readonly<Record<string, string>>): readonly string[] {
   return Object.entries(labels).flatMap(([key, value]) => ['--label', `${key}=${value}`]);
 }

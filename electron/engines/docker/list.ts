@@ -11,8 +11,8 @@ import { listSidecars } from './sidecars/containers.ts';
 import { withHeldLinks } from '../link-program.ts';
 import { readHeld } from './sidecars/held-links.ts';
 
-/** What is read of a container. */
-interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
+/** The fields that Quorate reads from the inspection of a container. */
+interface InspectedContainer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Created'> {
   /** The times are `0001-01-01T00:00:00Z` if it was never started. */
   readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'ExitCode' | 'StartedAt' | 'FinishedAt'>;
   readonly Config: Pick<ContainerInspectInfo['Config'], 'Labels'>;
@@ -22,7 +22,10 @@ interface ContainerAnswer extends Pick<ContainerInspectInfo, 'Id' | 'Name' | 'Cr
   };
 }
 
-/** Nodes in any state and networks, of one lab or of all. An engine that fails is named in `missing`. */
+/**
+ * Lists the nodes, in any state, and the networks of one lab or all labs. If the engine fails, that is reported in
+ * `missing`.
+ */
 export async function list(api: DockerApi, engine: string, lab?: string): Promise<Found> {
   try {
     const [nodes, networks, sidecars] = await Promise.all([
@@ -38,7 +41,7 @@ export async function list(api: DockerApi, engine: string, lab?: string): Promis
   }
 }
 
-/** Nodes in any state, sorted by name. */
+/** Lists the nodes of one lab or all labs, in any state, sorted by name. */
 export async function listNodes(api: DockerApi, lab?: string): Promise<readonly FoundNode[]> {
   const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
   const listed = await api.ask({ what: 'list nodes' }, (docker) => docker.listContainers({ all: true, filters }));
@@ -46,7 +49,10 @@ export async function listNodes(api: DockerApi, lab?: string): Promise<readonly 
   return nodes.filter((node) => node !== null).sort((a, b) => compareNames(a.name, b.name));
 }
 
-/** Docker can hang for a single container. That node is unreachable then, and does not hide all others. */
+/**
+ * Inspects a listed container. Docker can hang for a single container; that node is then reported as unreachable, so
+ * that it does not hide all the others.
+ */
 async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<FoundNode | null> {
   try {
     return await inspectNode(api, listed.Id);
@@ -63,7 +69,7 @@ async function inspectListed(api: DockerApi, listed: ContainerInfo): Promise<Fou
   }
 }
 
-/** One node; null if it is gone or is not a node of Quorate. */
+/** Inspects one node. Returns null if it is gone or was not created by Quorate. */
 export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode | null> {
   try {
     return readNode(await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect()));
@@ -74,33 +80,37 @@ export async function inspectNode(api: DockerApi, id: string): Promise<FoundNode
 }
 
 /**
- * Null for a container without the label `lab`, and for one with an empty label: somebody started it from a saved disk.
+ * Converts a container into a node. Returns null if its `lab` label is missing, or empty as on a container that
+ * somebody started by hand from a snapshot's image.
  */
-function readNode(answer: ContainerAnswer): FoundNode | null {
-  const labels = answer.Config.Labels ?? {};
+function readNode(container: InspectedContainer): FoundNode | null {
+  const labels = container.Config.Labels ?? {};
   const lab = labels[label.lab];
   if (lab === undefined || lab === '') return null;
-  const now = nodeState(answer.State.Status);
-  // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new container never
-  // ran.
-  const state = now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now;
-  const name = answer.Name.replace(/^\//, '');
+  const containerState = toNodeState(container.State.Status);
+  // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
+  // container has never run.
+  const state = containerState === 'created' && labels[label.idle] !== undefined ? 'stopped' : containerState;
+  const name = container.Name.replace(/^\//, '');
   const addresses = addressesIn(labels);
-  const networks = Object.entries(answer.NetworkSettings.Networks ?? {});
+  const networks = Object.entries(container.NetworkSettings.Networks ?? {});
   const macs = networks.flatMap(([network, endpoint]) =>
     endpoint?.MacAddress ? [[network, endpoint.MacAddress] as const] : [],
   );
-  const since = { created: answer.Created, running: answer.State.StartedAt, stopped: answer.State.FinishedAt };
+  const since = { created: container.Created, running: container.State.StartedAt, stopped: container.State.FinishedAt };
   return {
-    id: answer.Id,
+    id: container.Id,
     name,
     lab,
     node: labels[label.node] ?? name,
     state,
-    since: now === 'created' || now === 'running' || now === 'stopped' ? time(since[now]) : null,
-    exitCode: now === 'stopped' ? answer.State.ExitCode : null,
-    createdAt: time(answer.Created) ?? 0,
-    memoryMiB: Math.round((answer.HostConfig.Memory ?? 0) / (1024 * 1024)),
+    since:
+      containerState === 'created' || containerState === 'running' || containerState === 'stopped'
+        ? parseTime(since[containerState])
+        : null,
+    exitCode: containerState === 'stopped' ? container.State.ExitCode : null,
+    createdAt: parseTime(container.Created) ?? 0,
+    memoryMiB: Math.round((container.HostConfig.Memory ?? 0) / (1024 * 1024)),
     labels,
     attached: networks
       .filter(([network]) => network !== 'none')
@@ -115,7 +125,7 @@ function readNode(answer: ContainerAnswer): FoundNode | null {
   };
 }
 
-function nodeState(status: string): NodeState {
+function toNodeState(status: string): NodeState {
   switch (status) {
     case 'created':
     case 'configured':
@@ -133,7 +143,7 @@ function nodeState(status: string): NodeState {
   }
 }
 
-function time(iso: string): number | null {
+function parseTime(iso: string): number | null {
   const millis = Date.parse(iso);
   return Number.isNaN(millis) || millis <= 0 ? null : millis;
 }

@@ -1,27 +1,30 @@
 import type { HostConfig } from 'dockerode';
 import type { Need, NodeSpec } from '../specs.ts';
 
-/** What an engine grants a node for one need. */
+/** The container settings that grant one `NodeCapability`. */
 interface Grant {
   readonly capabilities: readonly string[];
   readonly device?: string;
-  /** Devices that the node may use if it finds them, as rules of the kernel: type, major and minor number, access. */
+  /** Device cgroup rules for devices that the node may use: type, major and minor number, access. */
   readonly rules?: readonly string[];
   /** Which part of `/proc` is writable: the settings of the node's own network, or all of it. */
   readonly proc?: 'network' | 'all';
   /**
-   * Runs without AppArmor profile. The engines' default profile has `deny @{PROC}/sys/[^k]** w`, which contradicts
+   * Runs without an AppArmor profile. The engines' default profile has `deny @{PROC}/sys/[^k]** w`, which contradicts
    * `proc`, and `deny mount` (github.com/moby/profiles apparmor/template.go; Podman's is the same). Has no effect if
    * the kernel does not use AppArmor.
    */
   readonly withoutProfile?: true;
-  /** Runs without seccomp filter. */
+  /** Runs without a seccomp filter. */
   readonly withoutFilter?: true;
-  /** MiB of /dev/shm. The engines' default is 64. */
+  /** The size of /dev/shm. The engines' default is 64 MiB. */
   readonly sharedMemory?: number;
 }
 
-/** `resources/images/lxd/README.md` lists what fails without each of these, with the error. */
+/**
+ * Maps each capability of a node to Linux capabilities, devices and security options. `resources/images/lxd/README.md`
+ * lists what fails without each of them, and with which error.
+ */
 const grants: Readonly<Record<Need, Grant>> = {
   'net-admin': { capabilities: ['NET_ADMIN'] },
   'net-raw': { capabilities: ['NET_RAW'] },
@@ -33,7 +36,7 @@ const grants: Readonly<Record<Need, Grant>> = {
   'other-users': { capabilities: ['SETUID', 'SETGID', 'KILL'] },
   'file-modes': { capabilities: ['FOWNER'] },
   'shared-memory': { capabilities: [], sharedMemory: 256 },
-  // `ip netns` mounts each namespace on a file, which the profile forbids.
+  // `ip netns` mounts each namespace on a file, which the AppArmor profile forbids.
   namespaces: { capabilities: ['SYS_ADMIN'], withoutProfile: true },
   containers: {
     capabilities: ['SYS_ADMIN', 'FOWNER', 'SYS_CHROOT'],
@@ -43,7 +46,7 @@ const grants: Readonly<Record<Need, Grant>> = {
     withoutProfile: true,
     withoutFilter: true,
   },
-  // Since Linux 5.12 (user_namespaces(7), CAP_SETFCAP).
+  // Required since Linux 5.12 (user_namespaces(7), CAP_SETFCAP).
   'other-roots': { capabilities: ['SETFCAP'] },
 };
 
@@ -60,33 +63,36 @@ const hostFolders = ['abi', 'crypto', 'debug', 'dev', 'fs', 'kernel', 'sunrpc', 
 );
 
 /**
- * The part of `HostConfig` that results from the needs. Podman 4.3 ignores `ReadonlyPaths` and has its own options. It
- * cannot make /proc/sys writable and a part of it read-only, so there the folders of the host are hidden.
+ * Builds the part of a container's `HostConfig` that grants the capabilities a node needs. Podman 4.3 ignores
+ * `ReadonlyPaths` and has its own options. It cannot make /proc/sys writable and a part of it read-only, so on Podman
+ * the host's folders are masked instead.
  */
 export function needsConfig(needs: readonly Need[], kind: 'docker' | 'podman'): HostConfig {
-  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
+  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = mergeGrants(needs);
   const security = ['no-new-privileges', ...unconfined];
   return {
     CapDrop: ['ALL'],
     CapAdd: capabilities,
     Devices: devices.map((path) => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rwm' })),
     ...(rules.length === 0 ? {} : { DeviceCgroupRules: rules }),
-    SecurityOpt: kind === 'podman' ? [...security, ...podmanPaths(proc)] : security,
+    SecurityOpt: kind === 'podman' ? [...security, ...buildPodmanMaskOptions(proc)] : security,
     ...(kind === 'docker' && proc === 'network' ? { ReadonlyPaths: [...protectedPaths, ...hostFolders] } : {}),
     ...(kind === 'docker' && proc === 'all' ? { ReadonlyPaths: [], MaskedPaths: [] } : {}),
-    // The cgroups of containers in the node are then below its own. Without this, LXD finds no cgroup v1 controllers.
+    // A private cgroup namespace nests the cgroups of containers in the node below the node's own. Without it, LXD
+    // finds no cgroup v1 controllers.
     ...(withoutFilter ? { CgroupnsMode: 'private' } : {}),
     ...(sharedMemory === 0 ? {} : { ShmSize: sharedMemory * 1024 * 1024 }),
   };
 }
 
 /**
- * The same as arguments of `docker create` or `podman create`. Docker's command line has no option for single paths, so
- * it makes all of /proc writable where Quorate only does so for the network settings.
+ * Builds the arguments of `docker create` or `podman create` that correspond to `buildCapabilityConfig`. The Docker CLI
+ * has no option for single paths, so it makes all of /proc writable where the API call does so only for the network
+ * settings.
  */
 export function needsWords(needs: readonly Need[], cli: string): readonly string[] {
-  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = combine(needs);
-  const paths = cli === 'podman' ? podmanPaths(proc) : proc === undefined ? [] : ['systempaths=unconfined'];
+  const { capabilities, devices, rules, proc, unconfined, withoutFilter, sharedMemory } = mergeGrants(needs);
+  const paths = cli === 'podman' ? buildPodmanMaskOptions(proc) : proc === undefined ? [] : ['systempaths=unconfined'];
   const security = [...unconfined, ...paths];
   return [
     ...['--cap-drop', 'ALL'],
@@ -102,54 +108,56 @@ export function needsWords(needs: readonly Need[], cli: string): readonly string
 }
 
 /**
- * Whether a node has to be created with the user `root`, though that is the default. Podman only gives commands the
- * groups of their user if the container names one. Through these, root uses the files of the users that it becomes.
+ * Checks whether a node has to be created with the explicit user `root`, although that is the default. Podman gives
+ * commands their user's supplementary groups only if the container names a user, and root needs these groups to access
+ * the files of the users that it switches to.
  */
 export const namesRoot = (needs: readonly Need[], cli: string): boolean =>
-  cli === 'podman' && combine(needs).capabilities.includes('SETGID');
+  cli === 'podman' && mergeGrants(needs).capabilities.includes('SETGID');
 
 /**
- * Corosync locks all that it maps, including its shared memory, if the engine passes on an unlimited `memlock`. 64 KiB
- * is the kernel's oldest default, so setting it always works.
+ * Returns a `memlock` ulimit for nodes with shared memory. If the engine passes on an unlimited `memlock`, Corosync
+ * locks everything that it maps, including its shared memory. 64 KiB is the kernel's oldest default, so setting it
+ * always works.
  */
 export const lockLimits = (needs: readonly Need[]) =>
   needs.includes('shared-memory') ? [{ Name: 'memlock', Soft: 65_536, Hard: 65_536 }] : [];
 
 /**
- * The kernel's settings for the network of a node. Docker turns IPv6 off in a container whose networks have none;
- * Podman leaves it on.
+ * Returns the sysctls for a node's network. Docker disables IPv6 in a container whose networks have none; Podman leaves
+ * it enabled.
  */
 export const networkSettings = ({ ipv6 }: Pick<NodeSpec, 'ipv6'>, cli: string): Record<string, string> =>
   ipv6 === true && cli !== 'podman'
     ? { 'net.ipv6.conf.default.disable_ipv6': '0', 'net.ipv6.conf.lo.disable_ipv6': '0' }
     : {};
 
-function podmanPaths(proc: Grant['proc']): readonly string[] {
+function buildPodmanMaskOptions(proc: Grant['proc']): readonly string[] {
   if (proc === undefined) return [];
   return proc === 'all' ? ['unmask=ALL'] : ['unmask=/proc/sys', `mask=${hostFolders.join(':')}`];
 }
 
-function combine(needs: readonly Need[]) {
-  const all = needs.map((need) => grants[need]);
-  const withoutFilter = all.some((grant) => grant.withoutFilter);
+function mergeGrants(needs: readonly Need[]) {
+  const selected = needs.map((need) => grants[need]);
+  const withoutFilter = selected.some((grant) => grant.withoutFilter);
   return {
-    capabilities: all.flatMap(({ capabilities }) => capabilities),
-    devices: all.flatMap(({ device }) => device ?? []),
-    rules: all.flatMap(({ rules }) => rules ?? []),
-    proc: all.some(({ proc }) => proc === 'all') ? ('all' as const) : all.find(({ proc }) => proc)?.proc,
+    capabilities: selected.flatMap(({ capabilities }) => capabilities),
+    devices: selected.flatMap(({ device }) => device ?? []),
+    rules: selected.flatMap(({ rules }) => rules ?? []),
+    proc: selected.some(({ proc }) => proc === 'all') ? ('all' as const) : selected.find(({ proc }) => proc)?.proc,
     withoutFilter,
     unconfined: [
       ...(withoutFilter ? ['seccomp=unconfined'] : []),
-      ...(all.some(({ withoutProfile }) => withoutProfile) ? ['apparmor=unconfined'] : []),
+      ...(selected.some(({ withoutProfile }) => withoutProfile) ? ['apparmor=unconfined'] : []),
     ],
-    sharedMemory: Math.max(0, ...all.map(({ sharedMemory: mebibytes }) => mebibytes ?? 0)),
+    sharedMemory: Math.max(0, ...selected.map(({ sharedMemory: mebibytes }) => mebibytes ?? 0)),
   };
 }
 
 /**
- * 4096 is the kernel's default hard limit for open files. It is lower than that of any engine, so setting it always
- * works. Podman needs an explicit limit for processes: its default is higher than a service without CAP_SYS_RESOURCE
- * can set.
+ * Builds a ulimit of 4096, the kernel's default hard limit for open files. That is lower than the limit of any engine,
+ * so setting it always works. Podman also needs an explicit process limit, because its default is higher than a service
+ * without CAP_SYS_RESOURCE can set.
  */
 export function limit(name: 'nofile' | 'nproc'): object {
   return { Name: name, Soft: 4096, Hard: 4096 };

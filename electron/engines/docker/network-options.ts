@@ -1,13 +1,13 @@
 import type { NetworkSpec } from '../specs.ts';
 
 /**
- * Options of the bridge driver for a network.
- * - The MTU is that of Ethernet on every engine. Rootless Podman would take that of its uplink, 65520 (netavark 1.16).
- *   That hides faults of packet size, changes what the loss of a packet means, and lets Open vSwitch's userspace
- *   datapath pass no packets.
- * - In an underlay, a switch in each node takes over the interface. Docker 28 announces each address with the MAC of
- *   the interface. Peers then send their tunnels there, and not to the switch. Older versions ignore the option against
- *   this, and Podman refuses it.
+ * Builds the bridge driver options for a lab network.
+ * - The MTU is set to Ethernet's 1500 on every engine. Rootless Podman would use that of its uplink, 65520 (netavark
+ *   1.16), which hides packet size faults, changes what the loss of one packet means, and stops Open vSwitch's
+ *   userspace datapath from forwarding any packets.
+ * - In an underlay network, address announcements are disabled. There, a virtual switch in each node takes over the
+ *   interface, but Docker 28 announces each address with the interface's MAC, so peers would send their tunnel traffic
+ *   to the interface instead of the switch. Older Docker versions ignore this option, and Podman rejects it.
  */
 export function networkOptions(
   { role }: Pick<NetworkSpec, 'role'>,

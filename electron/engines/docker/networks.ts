@@ -9,21 +9,22 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { networkOptions } from './network-options.ts';
 import { label } from '../labels.ts';
 
-/** Only networks of virtual machines have links. */
-type NetworkAnswer = NetworkInspectInfo & { readonly Links?: readonly LinkState[] };
-
-/** Milliseconds to wait until a duplicate network is removed by the process that created it. */
-const duplicateTimeout = 3_000;
-/** Milliseconds to retry a call that is refused because two networks have the same name. */
-const ambiguityTimeout = 6_000;
 /**
- * Milliseconds to wait until programs in a node have removed the address of a network that it was just detached from.
+ * A network as the API returns it. Only Quorate's engine for virtual machines, which also serves this API, adds
+ * `Links`.
  */
-const routeTimeout = 10_000;
-/** Milliseconds between two attempts. */
-const pause = 50;
+type NetworkResponse = NetworkInspectInfo & { readonly Links?: readonly LinkState[] };
 
-/** @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
+/** How long to wait for a duplicate network to be removed by the process that created it. */
+const duplicateTimeoutMs = 3_000;
+/** How long to retry a call that is refused because two networks have the same name. */
+const ambiguityTimeoutMs = 6_000;
+/** How long to wait for programs in a node to remove the address of a network that it was just detached from. */
+const routeTimeoutMs = 10_000;
+/** The delay between two attempts. */
+const retryDelayMs = 50;
+
+/** Creates a bridge network for a lab. @throws LabError 'engine/subnet-taken' | 'engine/conflict' */
 export async function createNetwork(
   api: DockerApi,
   kind: 'docker' | 'podman',
@@ -31,7 +32,7 @@ export async function createNetwork(
   signal: AbortSignal,
 ): Promise<FoundNetwork> {
   const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
-  const answer = await api.ask({ what: `create the network ${spec.name}`, subnet: spec.subnet, signal }, (docker) =>
+  const response = await api.ask({ what: `create the network ${spec.name}`, subnet: spec.subnet, signal }, (docker) =>
     docker.createNetwork({
       Name: spec.name,
       // Without this, Docker 20.10 creates a second network with the same name.
@@ -43,53 +44,54 @@ export async function createNetwork(
       Labels: labels,
     }),
   );
-  const made = { id: answer.id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
-  await removeIfDuplicate(api, made);
-  return made;
+  const created = { id: response.id, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
+  await removeIfDuplicate(api, created);
+  return created;
 }
 
 /**
- * Two simultaneous calls make Docker 20.10 create two networks with the same name, despite CheckDuplicate. Each caller
- * then lists them, and the one with the higher id removes its own. The one with the lower id waits for that, and if the
- * other stays, removes its own instead.
+ * Resolves the race in which two simultaneous calls make Docker 20.10 create two networks with the same name, despite
+ * CheckDuplicate. Each caller lists the duplicates, and the one with the higher id removes its own network. The one
+ * with the lower id waits for that, and removes its own instead if the other network stays.
  * @throws LabError 'engine/conflict'
  */
 async function removeIfDuplicate(api: DockerApi, { id, lab, name }: FoundNetwork): Promise<void> {
-  const until = Date.now() + duplicateTimeout;
+  const deadlineAt = Date.now() + duplicateTimeoutMs;
   for (;;) {
     const duplicates = (await listNetworks(api, lab)).filter((one) => one.name === name && one.id !== id);
     if (duplicates.length === 0) return;
-    if (duplicates.some((duplicate) => duplicate.id < id) || Date.now() > until) break;
-    await setTimeout(pause);
+    if (duplicates.some((duplicate) => duplicate.id < id) || Date.now() > deadlineAt) break;
+    await setTimeout(retryDelayMs);
   }
   await remove(api, id);
   throw new LabError('engine/conflict', `Another network named ${name} was created at the same time.`);
 }
 
 /** Retries while Docker refuses because two networks have the same name: one of them is about to be removed. */
-export const retryWhileAmbiguous = <T>(ask: () => Promise<T>): Promise<T> =>
-  retryWhile(/ambiguous/i, ambiguityTimeout, ask);
+export const retryWhileAmbiguous = <T>(request: () => Promise<T>): Promise<T> =>
+  retryWhile(/ambiguous/i, ambiguityTimeoutMs, request);
 
-/** Retries for `limit` milliseconds while the engine's message matches. */
-export async function retryWhile<T>(words: RegExp, limit: number, ask: () => Promise<T>): Promise<T> {
-  const until = Date.now() + limit;
+/** Retries a request for up to `timeoutMs` while the engine's error message matches `pattern`. */
+export async function retryWhile<T>(pattern: RegExp, timeoutMs: number, request: () => Promise<T>): Promise<T> {
+  const deadlineAt = Date.now() + timeoutMs;
   for (;;) {
     try {
-      return await ask();
+      return await request();
     } catch (error) {
-      if (!hasDetail(error, words) || Date.now() > until) throw error;
+      if (!hasDetail(error, pattern) || Date.now() > deadlineAt) throw error;
     }
-    await setTimeout(pause);
+    await setTimeout(retryDelayMs);
   }
 }
 
-/** @throws LabError 'engine/conflict' while nodes are attached to it */
+/** Removes a network. @throws LabError 'engine/conflict' while nodes are attached to it */
 export async function removeNetwork(api: DockerApi, name: string): Promise<void> {
   try {
     await remove(api, name);
   } catch (error) {
     if (!hasDetail(error, /ambiguous/i)) throw error;
-    // The process that created the second one was killed before it could remove it.
+    // There are two networks with this name, because the process that created the duplicate was killed before it could
+    // remove it.
     const duplicates = (await listNetworks(api)).filter((network) => network.name === name);
     await Promise.all(duplicates.map(({ id }) => remove(api, id)));
   }
@@ -113,7 +115,7 @@ async function remove(api: DockerApi, name: string): Promise<void> {
   }
 }
 
-/** All subnets of all networks, IPv4 and IPv6. */
+/** Lists the IPv4 and IPv6 subnets of all the engine's networks. */
 export async function subnets(api: DockerApi): Promise<readonly { readonly subnet: string; readonly name: string }[]> {
   const networks = await api.ask({ what: 'list networks' }, (docker) => docker.listNetworks());
   return networks.flatMap((network) =>
@@ -123,10 +125,10 @@ export async function subnets(api: DockerApi): Promise<readonly { readonly subne
   );
 }
 
-/** Networks with Quorate's label, sorted by name, of one lab or of all. */
+/** Lists the networks of one lab or all labs, sorted by name. */
 export async function listNetworks(api: DockerApi, lab?: string): Promise<readonly FoundNetwork[]> {
   const filters = { label: [lab === undefined ? label.lab : `${label.lab}=${lab}`] };
-  const networks: readonly NetworkAnswer[] = await api.ask({ what: 'list networks' }, (docker) =>
+  const networks: readonly NetworkResponse[] = await api.ask({ what: 'list networks' }, (docker) =>
     docker.listNetworks({ filters }),
   );
   // Docker returns them in random order.
@@ -154,7 +156,7 @@ export async function connect(api: DockerApi, id: string, network: string, addre
           .getNetwork(encodeURIComponent(network))
           .connect({ Container: id, EndpointConfig: { IPAMConfig: { IPv4Address: address } } }),
       );
-    await retryWhile(/conflicts with existing route/i, routeTimeout, () => retryWhileAmbiguous(attach));
+    await retryWhile(/conflicts with existing route/i, routeTimeoutMs, () => retryWhileAmbiguous(attach));
   } catch (error) {
     if (!hasDetail(error, /already exists in network|already (connected|attached)|is already/i)) throw error;
   }
@@ -171,6 +173,6 @@ export async function disconnect(api: DockerApi, id: string, network: string): P
   }
 }
 
-function hasDetail(error: unknown, words: RegExp): boolean {
-  return error instanceof LabError && words.test(error.detail ?? '');
+function hasDetail(error: unknown, pattern: RegExp): boolean {
+  return error instanceof LabError && pattern.test(error.detail ?? '');
 }

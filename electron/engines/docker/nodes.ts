@@ -10,13 +10,13 @@ import { savedImage } from '../snapshot-names.ts';
 import { LabError } from '../../../shared/errors.ts';
 
 /**
- * The body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init process
- * that reaps zombies, and limits on memory (without swap), processes, open files and log size. Start scripts trust
- * stale pid files, so `/run` is empty at each start. A limit of 0 is none.
+ * Builds the body of `POST /containers/create` for a node: only the capabilities it needs, no new privileges, an init
+ * process that reaps zombies, and limits on memory (without swap), processes, open files and log size. A limit of 0
+ * means unlimited. `/run` is a tmpfs, and so empty at each start, because start scripts trust stale pid files.
  */
 export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCreateOptions {
   const first = spec.networks[0];
-  const memory = spec.memoryMiB * 1024 * 1024;
+  const memoryBytes = spec.memoryMiB * 1024 * 1024;
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
     Image: spec.snapshot === undefined ? spec.image : savedImage({ lab: spec.lab, name: spec.snapshot }, spec.node),
@@ -39,8 +39,8 @@ export function nodeBody(spec: NodeSpec, kind: 'docker' | 'podman'): ContainerCr
         ? {}
         : { ExtraHosts: Object.entries(spec.hosts).map(([name, address]) => `${name}:${address}`) }),
       PidsLimit: spec.pids,
-      Memory: memory,
-      MemorySwap: memory,
+      Memory: memoryBytes,
+      MemorySwap: memoryBytes,
       Ulimits: [limit('nofile'), ...(kind === 'podman' ? [limit('nproc')] : []), ...lockLimits(spec.needs)],
       ...(spec.volumes === undefined
         ? {}
@@ -75,25 +75,26 @@ export async function createNode(
     ({ id } = await api.ask({ what: `create the node ${spec.name}`, timeout: 60_000, signal }, (docker) =>
       docker.createContainer({ ...body, name: spec.name }),
     ));
-    // One at a time: API 1.41 accepts one network at creation, and Podman names several in random order.
+    // Connect the networks one at a time: API 1.41 accepts one network at creation, and Podman would name several
+    // interfaces in random order.
     for (const network of spec.networks.slice(1)) await connect(api, id, network.name, network.address);
     return id;
   } catch (error) {
     if (id !== undefined) await removeNode(api, id, { keepVolumes: true });
-    // Fails if a cancelled call created the node anyway. The volumes are then removed together with it.
+    // This fails if a cancelled call created the node anyway. The volumes are then removed together with the node.
     await removeVolumes(api, made).catch(() => undefined);
     throw error;
   }
 }
 
-/** Succeeds if the node is already running. */
+/** Starts a node's container. Succeeds if it is already running. */
 export async function start(api: DockerApi, id: string): Promise<void> {
   await retryWhileAmbiguous(() =>
     api.ask({ what: 'start the node', accept: [304] }, (docker) => docker.getContainer(id).start()),
   );
 }
 
-/** SIGTERM, then SIGKILL after the grace period. Succeeds if the node is not running. */
+/** Stops a node with SIGTERM, then SIGKILL after the grace period. Succeeds if it is not running. */
 export async function stop(api: DockerApi, id: string, graceSeconds: number): Promise<void> {
   await evenIfPaused(api, id, () =>
     api.ask({ what: 'stop the node', accept: [304], timeout: graceSeconds * 1000 + 30_000 }, (docker) =>
@@ -102,7 +103,7 @@ export async function stop(api: DockerApi, id: string, graceSeconds: number): Pr
   );
 }
 
-/** SIGKILL. Succeeds if the node is not running. */
+/** Kills a node with SIGKILL. Succeeds if it is not running. */
 export async function kill(api: DockerApi, id: string): Promise<void> {
   try {
     await evenIfPaused(api, id, () =>
@@ -113,32 +114,35 @@ export async function kill(api: DockerApi, id: string): Promise<void> {
   }
 }
 
-/** Messages of runc with cgroup v1 (libcontainer/cgroups/fs/freezer.go) and v2 (fs2/freezer.go). */
+/**
+ * The errors with which runc fails to freeze a container, for cgroup v1 (libcontainer/cgroups/fs/freezer.go) and v2
+ * (fs2/freezer.go).
+ */
 const cannotFreeze = /unable to freeze|waiting for the cgroup to freeze/i;
 
 /**
- * Succeeds if the node is already paused. If a node starts processes faster than runc can freeze them, runc gives up
- * and expects its caller to retry (opencontainers/runc#4388), so this tries ten times. A busy machine can need more
- * than three.
+ * Pauses a node. Succeeds if it is already paused. If a node starts processes faster than runc can freeze them, runc
+ * fails and expects its caller to retry (opencontainers/runc#4388), so this makes up to ten attempts; a busy machine
+ * can need more than three.
  * @throws LabError 'node/not-running'
  */
 export async function pause(api: DockerApi, id: string): Promise<void> {
-  const ask = () => api.ask({ what: 'pause the node' }, (docker) => docker.getContainer(id).pause());
-  const again = async (left: number): Promise<unknown> => {
+  const request = () => api.ask({ what: 'pause the node' }, (docker) => docker.getContainer(id).pause());
+  const attempt = async (retriesLeft: number): Promise<unknown> => {
     try {
-      return await ask();
+      return await request();
     } catch (error) {
-      const gaveUp = error instanceof LabError && cannotFreeze.test(`${error.message} ${error.detail ?? ''}`);
-      if (left === 0 || !gaveUp) throw error;
-      return again(left - 1);
+      const isFreezeFailure = error instanceof LabError && cannotFreeze.test(`${error.message} ${error.detail ?? ''}`);
+      if (retriesLeft === 0 || !isFreezeFailure) throw error;
+      return attempt(retriesLeft - 1);
     }
   };
-  await toState(api, id, 'paused', () => again(9));
+  await ensureState(api, id, 'paused', () => attempt(9));
 }
 
-/** Succeeds if the node is already running. @throws LabError 'node/not-running' */
+/** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
 export async function unpause(api: DockerApi, id: string): Promise<void> {
-  await toState(api, id, 'running', () =>
+  await ensureState(api, id, 'running', () =>
     api.ask({ what: 'resume the node' }, (docker) => docker.getContainer(id).unpause()),
   );
 }
@@ -150,18 +154,18 @@ export async function removeNode(
   { keepVolumes = false }: { readonly keepVolumes?: boolean } = {},
 ): Promise<void> {
   const names = keepVolumes ? [] : await volumesOf(api, id);
-  const restored = await restoredDisk(api, id);
+  const restored = await findRestoredImage(api, id);
   await removeContainer(api, id);
   await removeVolumes(api, names);
   if (restored !== null) await removeUnusedDisk(api, restored);
 }
 
-/** Id of the saved disk that a restored node runs on; null for other nodes. */
-async function restoredDisk(api: DockerApi, id: string): Promise<string | null> {
-  const answer = await api.ask({ what: 'inspect the node', accept: [404] }, (docker) =>
+/** Returns the id of the snapshot image that a restored node runs on, or null for any other node. */
+async function findRestoredImage(api: DockerApi, id: string): Promise<string | null> {
+  const container = await api.ask({ what: 'inspect the node', accept: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
-  return answer.Config?.Labels?.[label.snapshot] === undefined ? null : (answer.Image ?? null);
+  return container.Config?.Labels?.[label.snapshot] === undefined ? null : (container.Image ?? null);
 }
 
 async function removeVolumes(api: DockerApi, names: readonly string[]): Promise<void> {
@@ -184,24 +188,32 @@ async function removeContainer(api: DockerApi, id: string): Promise<void> {
   }
 }
 
-async function engineState(api: DockerApi, id: string): Promise<string> {
-  const answer = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect());
-  return answer.State.Status;
+async function getContainerStatus(api: DockerApi, id: string): Promise<string> {
+  const container = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(id).inspect());
+  return container.State.Status;
 }
 
-/** Runs `act`. Succeeds if it fails and the node is in the wanted state anyway. */
-async function toState(api: DockerApi, id: string, wanted: string, act: () => Promise<unknown>): Promise<void> {
+/** Runs `act`, and ignores its failure if the node is in the desired state anyway. */
+async function ensureState(
+  api: DockerApi,
+  id: string,
+  desiredState: string,
+  act: () => Promise<unknown>,
+): Promise<void> {
   try {
     await act();
   } catch (error) {
-    const state = await engineState(api, id);
-    if (state === wanted) return;
+    const state = await getContainerStatus(api, id);
+    if (state === desiredState) return;
     if (state === 'running' || state === 'paused' || !(error instanceof LabError)) throw error;
     throw new LabError('node/not-running', `The node is not running (${state}).`, { cause: error });
   }
 }
 
-/** Podman refuses to stop a paused node, so it is resumed first. Docker stops it. */
+/**
+ * Runs `act`. If that is refused because the node is paused, resumes the node and runs it again: Podman, unlike Docker,
+ * refuses to stop a paused container.
+ */
 async function evenIfPaused(api: DockerApi, id: string, act: () => Promise<unknown>): Promise<void> {
   try {
     await act();

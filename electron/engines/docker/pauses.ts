@@ -3,18 +3,20 @@ import { LabError } from '../../../shared/errors.ts';
 import type { DockerApi } from './api.ts';
 
 /**
- * Milliseconds. `unstarted`: after this long, a command that was created but not started counts as left behind by its
- * client.
+ * Durations in milliseconds. `all`: how long a pause waits for execs to start. `unstarted`: after this long, an exec
+ * that was created but not started is assumed to be abandoned by its client. `poll`: the polling interval.
  */
-const usualLimits = { all: 30_000, unstarted: 500, poll: 10 };
-
-/** A node or a command that is gone has no fields. */
-const reading = { what: 'pause the node', accept: [404] };
+const defaultDurationsMs = { all: 30_000, unstarted: 500, poll: 10 };
 
 /**
- * Keeps pauses apart from the starts of commands. If a node is paused during a start, `runc init` is frozen while
- * `runc exec` waits for it. Docker then never responds about this container again, not even to resume it (seen with
- * Docker 20.10 and runc 1.1).
+ * The options for inspecting a container or an exec. If it is gone, the 404 is accepted and the response has no fields.
+ */
+const inspectOptions = { what: 'pause the node', accept: [404] };
+
+/**
+ * Ensures that a node is never paused while a command is being started in it. Otherwise `runc init` is frozen while
+ * `runc exec` waits for it, and Docker never responds about this container again, not even to a request to resume it
+ * (seen with Docker 20.10 and runc 1.1).
  */
 export class Pauses {
   readonly #starts = new Set<{ readonly id: string; readonly done: Promise<unknown> }>();
@@ -22,55 +24,55 @@ export class Pauses {
 
   constructor(
     private readonly api: Pick<DockerApi, 'ask'>,
-    private readonly limits = usualLimits,
+    private readonly limits = defaultDurationsMs,
   ) {}
 
-  /** Calls `start` when the node is not being paused. */
+  /** Calls `start` once no pause of the node is in progress. */
   async start<T>(id: string, start: () => Promise<T>): Promise<T> {
     while (this.#pauses.has(id)) await Promise.allSettled([this.#pauses.get(id)]);
-    const own = { id, done: start() };
-    this.#starts.add(own);
-    return own.done.finally(() => this.#starts.delete(own));
+    const pendingStart = { id, done: start() };
+    this.#starts.add(pendingStart);
+    return pendingStart.done.finally(() => this.#starts.delete(pendingStart));
   }
 
   /**
-   * Calls `pause` when no command is being started in the node, by this or another program.
-   * @throws LabError 'engine/refused' if there is no such moment
+   * Calls `pause` once no command is being started in the node, by this or any other program.
+   * @throws LabError 'engine/refused' if that does not happen in time
    */
   pause(id: string, pause: () => Promise<void>): Promise<void> {
     const paused =
       this.#pauses.get(id) ??
-      this.#untilStarted(id)
+      this.#waitForPendingExecs(id)
         .then(pause)
         .finally(() => this.#pauses.delete(id));
     this.#pauses.set(id, paused);
     return paused;
   }
 
-  async #untilStarted(id: string): Promise<void> {
+  async #waitForPendingExecs(id: string): Promise<void> {
     await Promise.allSettled([...this.#starts].filter((one) => one.id === id).map(({ done }) => done));
-    const deadline = Date.now() + this.limits.all;
+    const deadlineAt = Date.now() + this.limits.all;
     const started = new Set<string>();
-    // The list is read last, so that other programs have no time to create and start a command before the pause.
+    // The list of execs is read last, to leave other programs as little time as possible to start one before the pause.
     for (;;) {
-      const { ExecIDs: all } = await this.api.ask(reading, (docker) => docker.getContainer(id).inspect());
-      const others = (all ?? []).filter((exec) => !started.has(exec));
+      const { ExecIDs: execIds } = await this.api.ask(inspectOptions, (docker) => docker.getContainer(id).inspect());
+      const others = (execIds ?? []).filter((exec) => !started.has(exec));
       if (others.length === 0) return;
-      await Promise.all(others.map((exec) => this.#untilRunning(exec, deadline)));
+      await Promise.all(others.map((exec) => this.#waitForExecStart(exec, deadlineAt)));
       for (const exec of others) started.add(exec);
     }
   }
 
-  async #untilRunning(exec: string, deadline: number): Promise<void> {
-    const leftBehindAt = Date.now() + this.limits.unstarted;
-    while (Date.now() < deadline) {
+  async #waitForExecStart(exec: string, deadlineAt: number): Promise<void> {
+    const abandonedAt = Date.now() + this.limits.unstarted;
+    while (Date.now() < deadlineAt) {
       const {
-        Running: runs,
+        Running: isRunning,
         ExitCode: code,
         Pid: pid,
-      } = await this.api.ask(reading, (docker) => docker.getExec(exec).inspect());
-      // Its process id is 0 until runc has started it.
-      const isStarting = runs === true ? pid === 0 : code === null && Date.now() < leftBehindAt;
+      } = await this.api.ask(inspectOptions, (docker) => docker.getExec(exec).inspect());
+      // The process id of an exec is 0 until runc has started it.
+      const isStarting = isRunning === true ? pid === 0 : code === null && Date.now() < abandonedAt;
       if (!isStarting) return;
       await setTimeout(this.limits.poll);
     }

@@ -6,15 +6,16 @@ import { inspectNode } from './list.ts';
 import type { Pauses } from './pauses.ts';
 import { markName, type NodeSessions, type Session, type SessionOptions } from '../node-sessions.ts';
 
-/** Starts commands as execs of containers. */
+/** Creates the `NodeSessions` of a Docker-compatible engine, which starts commands with the exec API. */
 export const dockerSessions = (api: DockerApi, pauses: Pauses): NodeSessions => ({
   start: (id, command, options) => pauses.start(id, () => startSession(api, id, command, options)),
   look: (id) => inspectNode(api, id),
 });
 
 /**
- * The engines end a session at a sequence of keys that cannot be turned off, and hold back its beginning until the next
- * key. By default that is Ctrl+P. Ctrl+^ is the least used one, and no text has this sequence.
+ * The key sequence that detaches from a session. Docker and Podman cannot disable it, and they hold back its first key
+ * until the next one arrives. By default that is Ctrl+P, so this sequence starts with the rarely used Ctrl+^ and occurs
+ * in no text.
  */
 const detachKeys = 'ctrl-^,ctrl-],ctrl-_,ctrl-@,ctrl-^,ctrl-_,ctrl-],ctrl-@';
 
@@ -31,8 +32,8 @@ export async function startSession(
   const { tty, stdin, environment, signal } = options;
   const mark = randomUUID();
   const what = 'run a command in the node';
-  const cancelling = signal === undefined ? {} : { signal };
-  const { id: execId } = await api.ask({ what, ...cancelling }, (docker) =>
+  const signalOption = signal === undefined ? {} : { signal };
+  const { id: execId } = await api.ask({ what, ...signalOption }, (docker) =>
     docker.getContainer(id).exec({
       Cmd: [...command],
       Tty: tty,
@@ -49,7 +50,7 @@ export async function startSession(
     path: `/exec/${execId}/start`,
     body: { Detach: false, Tty: tty },
     what,
-    ...cancelling,
+    ...signalOption,
   });
   if (api.isPipe === true) void endWithCommand(stream, () => exitCode(api, execId));
   return {
@@ -62,20 +63,20 @@ export async function startSession(
   };
 }
 
-/** Milliseconds between two questions whether a command still runs. */
-const pipePoll = { first: 20, most: 500 };
+/** The first and the longest interval between polls of whether a command still runs. */
+const pipePollMs = { first: 20, most: 500 };
 
 /**
- * Closes a stream when its command has ended and all output was read. For connections on which the engine's own end is
- * not seen.
+ * Closes a stream once its command has exited and all output has been read. This is needed on Windows named pipes,
+ * where Node does not notice that the engine has ended the stream.
  */
-export async function endWithCommand(stream: Socket, ask: Session['exitCode']): Promise<void> {
-  let readBefore = -1;
-  for (let wait = pipePoll.first; !stream.destroyed; wait = Math.min(wait * 2, pipePoll.most)) {
-    await setTimeout(wait);
-    const { running } = await ask().catch(() => ({ running: false }));
-    const isComplete = stream.bytesRead === readBefore && stream.readableLength === 0;
-    readBefore = stream.bytesRead;
+export async function endWithCommand(stream: Socket, getStatus: Session['exitCode']): Promise<void> {
+  let previousBytesRead = -1;
+  for (let delayMs = pipePollMs.first; !stream.destroyed; delayMs = Math.min(delayMs * 2, pipePollMs.most)) {
+    await setTimeout(delayMs);
+    const { running } = await getStatus().catch(() => ({ running: false }));
+    const isComplete = stream.bytesRead === previousBytesRead && stream.readableLength === 0;
+    previousBytesRead = stream.bytesRead;
     if (!running && isComplete) stream.destroy();
   }
 }
@@ -84,8 +85,8 @@ async function exitCode(
   api: Pick<SessionApi, 'ask'>,
   execId: string,
 ): Promise<{ running: boolean; code: number | null }> {
-  const answer = await api.ask({ what: 'read the exit code of a command' }, (docker) =>
+  const response = await api.ask({ what: 'read the exit code of a command' }, (docker) =>
     docker.getExec(execId).inspect(),
   );
-  return { running: answer.Running, code: answer.Running ? null : answer.ExitCode };
+  return { running: response.Running, code: response.Running ? null : response.ExitCode };
 }

@@ -11,37 +11,41 @@ import { label } from '../labels.ts';
 import { recordVolume, savedImage, savedVolume, snapshotNote } from '../snapshot-names.ts';
 
 /**
- * A snapshot consists of an empty volume whose label is the record, an image committed from the container of each node,
- * and a copy of each of its volumes. The image is created last, so a node is completely saved if its image exists.
+ * Snapshots on Docker and Podman. A snapshot consists of an empty volume whose label holds the record and, for each
+ * node, an image committed from its container and a copy of each of its volumes. The image is created last, so a node
+ * is completely saved if its image exists.
  */
 
-/** Milliseconds to save the disk of a node. Most nodes have changed about 0.3 MB. */
-const commitTimeout = 120_000;
+/** How long committing a node's disk may take. Most nodes have changed about 0.3 MB. */
+const commitTimeoutMs = 120_000;
 
-const labelsOf = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
+const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
 
-/** @throws LabError 'engine/conflict' if the lab already has a snapshot with that name */
+/**
+ * Begins a snapshot by creating the volume that holds its record.
+ * @throws LabError 'engine/conflict' if the lab already has a snapshot with that name
+ */
 export async function beginSnapshot(api: DockerApi, snapshot: SnapshotId, record: string): Promise<void> {
-  const found = await listSnapshots(api, snapshot.lab);
-  if (found.some(({ name }) => name === snapshot.name))
+  const existing = await listSnapshots(api, snapshot.lab);
+  if (existing.some(({ name }) => name === snapshot.name))
     throw new LabError('engine/conflict', `${snapshot.lab} already has a snapshot named ${snapshot.name}.`);
-  await createVolume(api, recordVolume(snapshot), { ...labelsOf(snapshot), [label.record]: record });
+  await createVolume(api, recordVolume(snapshot), { ...buildSnapshotLabels(snapshot), [label.record]: record });
 }
 
 /** Saves the volumes of a node, then its disk. */
 export async function saveNode(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-  const { node, image } = await imageOf(api, id, signal);
+  const { node, image } = await inspectNodeImage(api, id, signal);
   for (const volume of await volumesOf(api, id)) {
     const copy = savedVolume(volume, snapshot);
-    await createVolume(api, copy, { ...labelsOf(snapshot), [label.node]: node, [label.copyOf]: volume });
+    await createVolume(api, copy, { ...buildSnapshotLabels(snapshot), [label.node]: node, [label.copyOf]: volume });
     await copyVolume(api, { image, from: volume, to: copy, snapshot }, signal);
   }
   signal.throwIfAborted();
   await saveDisk(api, id, snapshot, signal);
 }
 
-/** The short name of a node, and its original image. */
-async function imageOf(
+/** Returns the short name of a node and its original image. */
+async function inspectNodeImage(
   api: DockerApi,
   id: string,
   signal: AbortSignal,
@@ -54,13 +58,13 @@ async function imageOf(
 
 /** Saves the disk of a node as an image. For virtual machines, this includes their volumes and their memory. */
 export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId, signal: AbortSignal): Promise<void> {
-  const { node, image } = await imageOf(api, id, signal);
-  // The image inherits the labels of the container. Without a lab, a container started from it by hand is not a node of
-  // that lab.
-  const labels = { ...labelsOf(snapshot), [label.image]: image, [label.lab]: '' };
+  const { node, image } = await inspectNodeImage(api, id, signal);
+  // The image inherits the labels of the container. The `lab` label is cleared so that a container started from it by
+  // hand is not taken for a node of that lab.
+  const labels = { ...buildSnapshotLabels(snapshot), [label.image]: image, [label.lab]: '' };
   const tag = savedImage(snapshot, node);
   const at = tag.lastIndexOf(':');
-  // Takes no signal: the engine would finish a cancelled commit and leave its image behind.
+  // This call takes no signal: the engine would finish a cancelled commit and leave its image behind.
   await api.json({
     method: 'POST',
     path: '/commit',
@@ -78,89 +82,98 @@ export async function saveDisk(api: DockerApi, id: string, snapshot: SnapshotId,
     // Podman refuses a call without a body, and dockerode's `commit` sends no empty one.
     body: {},
     what: `save the disk of ${node}`,
-    timeout: commitTimeout,
+    timeout: commitTimeoutMs,
   });
 }
 
+/**
+ * Lists the snapshots of one lab or all labs by grouping their labelled volumes and images. See `EngineSnapshots.list`
+ * for the options.
+ */
 export async function listSnapshots(
   api: DockerApi,
   lab?: string,
   { measure = false, onlyRecords = false }: { readonly measure?: boolean; readonly onlyRecords?: boolean } = {},
 ): Promise<readonly FoundSnapshot[]> {
-  const { volumes: ownVolumes, images } = await partsOf(api, lab, !onlyRecords);
+  const { volumes: allVolumes, images } = await listSnapshotParts(api, lab, !onlyRecords);
   const isCopy = ({ Labels: labels }: VolumeInspectInfo) => labels?.[label.copyOf] !== undefined;
-  const sizes = measure && ownVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
+  const sizes = measure && allVolumes.some(isCopy) ? await volumeSizes(api) : new Map<string, number>();
   const snapshots = new Map(
-    [...ownVolumes, ...images].map((part) => [JSON.stringify(snapshotOf(part)), snapshotOf(part)]),
+    [...allVolumes, ...images].map((part) => [JSON.stringify(readSnapshotId(part)), readSnapshotId(part)]),
   );
-  const found = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
-    const own = ownVolumes.filter((volume) => isPart(volume, snapshot));
+  const described = [...snapshots.values()].map(async (snapshot): Promise<FoundSnapshot> => {
+    const partVolumes = allVolumes.filter((volume) => isPart(volume, snapshot));
     const saved = images
       .filter((image) => isPart(image, snapshot))
       .map(async (image) => {
-        const node = nodeOf(image) ?? '';
-        const data = own.filter((volume) => isCopy(volume) && volume.Labels?.[label.node] === node);
+        const node = getSavedNodeName(image) ?? '';
+        const data = partVolumes.filter((volume) => isCopy(volume) && volume.Labels?.[label.node] === node);
         const bytes = data.reduce((sum, { Name: name }) => sum + (sizes.get(name) ?? 0), 0);
         const unmeasured = data.some(({ Name: name }) => !sizes.has(name));
-        return { node, bytes: bytes + (await ownBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
+        return { node, bytes: bytes + (await getTopLayerBytes(api, image.Id)), ...(unmeasured ? { unmeasured } : {}) };
       });
-    const record = own.map(({ Labels: labels }) => labels?.[label.record]).find((one) => one !== undefined);
-    const note = own.find(({ Name: name }) => name === snapshotNote(snapshot.lab))?.Labels?.[label.underWay];
-    const underWay = note === 'take' || note === 'restore' ? note : null;
+    const record = partVolumes.map(({ Labels: labels }) => labels?.[label.record]).find((one) => one !== undefined);
+    const marker = partVolumes.find(({ Name: name }) => name === snapshotNote(snapshot.lab))?.Labels?.[label.underWay];
+    const underWay = marker === 'take' || marker === 'restore' ? marker : null;
     return { ...snapshot, record: record ?? null, saved: await Promise.all(saved), underWay };
   });
-  return Promise.all(found);
+  return Promise.all(described);
 }
 
 /**
- * Removes the record last, so that an interrupted removal can be repeated. An image that a node still uses only loses
- * its name. It is removed with the last such node (`removeUnusedDisk`).
+ * Removes a snapshot. The record goes last, so that an interrupted removal can be repeated. An image that a node still
+ * uses is only untagged, and is removed with the last such node (`removeUnusedDisk`).
  */
 export async function removeSnapshot(api: DockerApi, kind: 'docker' | 'podman', snapshot: SnapshotId): Promise<void> {
-  const { volumes: ownVolumes, images } = await partsOf(api, snapshot.lab);
+  const { volumes: allVolumes, images } = await listSnapshotParts(api, snapshot.lab);
   for (const image of images.filter((one) => isPart(one, snapshot))) {
-    await removeName(api, kind, savedImage(snapshot, nodeOf(image) ?? ''), image.Id);
+    await untagImage(api, kind, savedImage(snapshot, getSavedNodeName(image) ?? ''), image.Id);
     await removeUnusedDisk(api, image.Id);
-    // The node may have run on the disk of a removed snapshot, which only this image has kept.
+    // The parent may be the disk of an already removed snapshot, which existed only because this image depended on it.
     if (image.ParentId) await removeUnusedDisk(api, image.ParentId);
   }
-  const names = ownVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
+  const names = allVolumes.filter((volume) => isPart(volume, snapshot)).map(({ Name: name }) => name);
   const record = recordVolume(snapshot);
   for (const name of [...names.filter((one) => one !== record), record]) await removeVolume(api, name);
 }
 
 /**
- * Volumes and named images that belong to snapshots, of one lab or of all. Filters by one label, since Podman finds
- * nothing by two.
+ * Lists the volumes and tagged images that belong to the snapshots of one lab or all labs. Filters by a single label,
+ * since Podman finds nothing with two.
  */
-async function partsOf(
+async function listSnapshotParts(
   api: DockerApi,
   lab?: string,
   withImages = true,
 ): Promise<{ readonly volumes: readonly VolumeInspectInfo[]; readonly images: readonly ImageInfo[] }> {
   const filters = { label: [lab === undefined ? label.snapshotOf : `${label.snapshotOf}=${lab}`] };
-  const [{ Volumes: found }, images] = await Promise.all([
+  const [{ Volumes: snapshotVolumes }, images] = await Promise.all([
     api.ask({ what: 'list snapshots' }, (docker) => docker.listVolumes({ filters })),
     withImages ? allImages(api, filters) : [],
   ]);
-  return { volumes: found ?? [], images: images.filter((image) => nodeOf(image) !== null) };
+  return { volumes: snapshotVolumes ?? [], images: images.filter((image) => getSavedNodeName(image) !== null) };
 }
 
-const snapshotOf = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): SnapshotId => ({
+const readSnapshotId = ({ Labels: labels }: Pick<VolumeInspectInfo, 'Labels'>): SnapshotId => ({
   lab: labels?.[label.snapshotOf] ?? '',
   name: labels?.[label.snapshot] ?? '',
 });
 
 function isPart(part: Pick<VolumeInspectInfo, 'Labels'>, { lab, name }: SnapshotId): boolean {
-  const of = snapshotOf(part);
-  return of.lab === lab && of.name === name;
+  const owner = readSnapshotId(part);
+  return owner.lab === lab && owner.name === name;
 }
 
+/** Creates the volume that marks a lab as being saved or restored or, if `work` is null, removes it. */
 export async function noteSnapshot(api: DockerApi, snapshot: SnapshotId, work: SnapshotWork | null): Promise<void> {
-  const note = snapshotNote(snapshot.lab);
-  if ((await volumes(api, snapshot.lab)).includes(note)) await removeVolume(api, note);
+  const markerName = snapshotNote(snapshot.lab);
+  if ((await volumes(api, snapshot.lab)).includes(markerName)) await removeVolume(api, markerName);
   if (work === null) return;
-  await createVolume(api, note, { ...labelsOf(snapshot), [label.lab]: snapshot.lab, [label.underWay]: work });
+  await createVolume(api, markerName, {
+    ...buildSnapshotLabels(snapshot),
+    [label.lab]: snapshot.lab,
+    [label.underWay]: work,
+  });
 }
 
 /**
@@ -169,22 +182,27 @@ export async function noteSnapshot(api: DockerApi, snapshot: SnapshotId, work: S
  */
 export async function fillVolumes(
   api: DockerApi,
-  { lab, node, volumes: own = [], snapshot: name = '' }: NodeSpec,
+  { lab, node, volumes: nodeVolumes = [], snapshot: name = '' }: NodeSpec,
   signal: AbortSignal,
 ): Promise<void> {
-  if (own.length === 0) return;
+  if (nodeVolumes.length === 0) return;
   const snapshot = { lab, name };
   const { Config: config } = await api.ask({ what: 'inspect a saved disk', signal }, (docker) =>
     docker.getImage(savedImage(snapshot, node)).inspect(),
   );
-  // The original node image, since a container of the saved disk would inherit the labels of a node.
+  // Use the original node image, since a container of the saved disk would inherit the labels of a node.
   const image = config.Labels?.[label.image] ?? '';
-  const copies = own.map((volume) => ({ image, from: savedVolume(volume.name, snapshot), to: volume.name, snapshot }));
+  const copies = nodeVolumes.map((volume) => ({
+    image,
+    from: savedVolume(volume.name, snapshot),
+    to: volume.name,
+    snapshot,
+  }));
   await Promise.all(copies.map((copy) => copyVolume(api, copy, signal)));
 }
 
-/** In Docker, the repository of saved disks whose snapshot is gone while nodes use them. */
-const inUse = 'quorate-snapshot/in-use';
+/** On Docker, the repository to which a saved disk is retagged if its snapshot is removed while nodes still use it. */
+const inUseRepository = 'quorate-snapshot/in-use';
 
 /** Removes the image of a saved disk if it belongs to no snapshot and no node uses it. */
 export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise<void> {
@@ -192,17 +210,17 @@ export async function removeUnusedDisk(api: DockerApi, imageId: string): Promise
     docker.getImage(imageId).inspect(),
   );
   const tags = image.RepoTags ?? [];
-  if (image.Id === undefined || tags.some((tag) => !tag.startsWith(`${inUse}:`))) return;
+  if (image.Id === undefined || tags.some((tag) => !tag.startsWith(`${inUseRepository}:`))) return;
   const [name = imageId] = tags;
   // 409: another node runs on it, or a later snapshot is based on it.
   await api.ask({ what: 'remove a saved disk', accept: [404, 409] }, (docker) => docker.getImage(name).remove());
 }
 
 /**
- * Removes the name of an image, even while a node uses it. With force, Podman would also remove the node. Docker 20.10
- * would remove the image of a stopped node, which then cannot be saved any more.
+ * Untags an image, even while a node uses it. A forced removal would not do: Podman would also remove the node, and
+ * Docker 20.10 would remove the image of a stopped node, which then could not be saved again.
  */
-async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
+async function untagImage(api: DockerApi, kind: 'docker' | 'podman', tag: string, id: string): Promise<void> {
   const what = `remove ${tag}`;
   if (kind === 'podman') {
     await api.json({
@@ -218,22 +236,22 @@ async function removeName(api: DockerApi, kind: 'docker' | 'podman', tag: string
     await remove();
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
-    await api.ask({ what }, (docker) => docker.getImage(id).tag({ repo: inUse, tag: id.slice(-12) }));
+    await api.ask({ what }, (docker) => docker.getImage(id).tag({ repo: inUseRepository, tag: id.slice(-12) }));
     await remove();
   }
 }
 
 /**
- * The node whose disk is saved in an image; null if the image has no name any more. Podman adds a registry to image
- * names.
+ * Returns the name of the node whose disk an image holds, or null if the image is untagged. Podman prefixes image names
+ * with a registry.
  */
-function nodeOf({ RepoTags: tags }: ImageInfo): string | null {
+function getSavedNodeName({ RepoTags: tags }: ImageInfo): string | null {
   const named = (tags ?? []).map((tag) => /(?:^|\/)quorate-snapshot\/[^/]+\/([^/:]+):/.exec(tag)?.[1]);
   return named.find((node) => node !== undefined) ?? null;
 }
 
-/** Size of the top layer of an image: what the node changed on its disk. */
-async function ownBytes(api: DockerApi, id: string): Promise<number> {
+/** Returns the size of an image's top layer, which holds what the node changed on its disk. */
+async function getTopLayerBytes(api: DockerApi, id: string): Promise<number> {
   const layers: readonly { readonly Size: number }[] = await api.ask({ what: 'measure a saved disk' }, (docker) =>
     docker.getImage(id).history(),
   );

@@ -1,24 +1,24 @@
 /**
- * @returns a function that begins each piece of work `gap` milliseconds after the one before, or as soon as that has
- *   ended
+ * Creates a scheduler that spaces out tasks: each starts `gapMs` after the previous one started, or as soon as that one
+ * has finished, whichever comes first.
  */
-export function staggered(gap: number): (work: () => Promise<void>) => Promise<void> {
-  let turn = Promise.resolve();
+export function staggered(gapMs: number): (work: () => Promise<void>) => Promise<void> {
+  let nextSlot = Promise.resolve();
   return (work) => {
-    const before = turn;
-    const done = before.then(work);
-    turn = before.then(() => endOrGap(done, gap));
+    const slot = nextSlot;
+    const done = slot.then(work);
+    nextSlot = slot.then(() => waitForCompletionOrGap(done, gapMs));
     return done;
   };
 }
 
-function endOrGap(work: Promise<void>, gap: number): Promise<void> {
+function waitForCompletionOrGap(work: Promise<void>, gapMs: number): Promise<void> {
   return new Promise((resolve) => {
     const next = () => {
       clearTimeout(timer);
       resolve();
     };
-    const timer = setTimeout(next, gap);
+    const timer = setTimeout(next, gapMs);
     work.then(next, next);
   });
 }

@@ -3,26 +3,35 @@ import type { DockerApi } from './api.ts';
 import { retryWhile } from './networks.ts';
 
 /**
- * Milliseconds. The engine reads all volumes of the user, and before API 1.42 also all containers, which can take
- * minutes.
+ * How long to wait for the sizes. The engine scans all of the user's volumes, and before API 1.42 also all containers,
+ * which can take minutes.
  */
-const timeout = 10_000;
+const timeoutMs = 10_000;
 
-interface UsageAnswer {
+interface DiskUsageResponse {
   /** `Size` is -1 if the engine does not know it. */
   readonly Volumes: readonly { readonly Name: string; readonly UsageData?: { readonly Size: number } | null }[] | null;
 }
 
-/** Bytes by name of the volume. Lacks those that the engine did not measure in time: nothing depends on a size. */
+/**
+ * Returns the size in bytes of each volume, by name. Volumes that the engine did not measure in time are omitted, since
+ * sizes are only informational.
+ */
 export async function volumeSizes(api: Pick<DockerApi, 'json'>): Promise<ReadonlyMap<string, number>> {
-  // dockerode's `df` cannot ask for volumes alone.
+  // dockerode's `df` cannot request volumes alone.
   const query = { type: 'volume' };
-  const ask = () =>
-    api.json<UsageAnswer>({ method: 'GET', path: '/system/df', query, what: 'measure the volumes', timeout });
+  const request = () =>
+    api.json<DiskUsageResponse>({
+      method: 'GET',
+      path: '/system/df',
+      query,
+      what: 'measure the volumes',
+      timeout: timeoutMs,
+    });
   try {
     // Docker 20.10 measures for one client at a time, and refuses the others.
-    const { Volumes: all } = await retryWhile(/already running/, timeout, ask);
-    const sizes = (all ?? []).map(({ Name: name, UsageData: usage }) => [name, usage?.Size ?? -1] as const);
+    const { Volumes: volumes } = await retryWhile(/already running/, timeoutMs, request);
+    const sizes = (volumes ?? []).map(({ Name: name, UsageData: usage }) => [name, usage?.Size ?? -1] as const);
     return new Map(sizes.filter(([, size]) => size >= 0));
   } catch (error) {
     if (error instanceof LabError) return new Map();

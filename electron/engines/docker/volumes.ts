@@ -5,11 +5,11 @@ import type { NodeSpec } from '../specs.ts';
 import { label } from '../labels.ts';
 import { LabError } from '../../../shared/errors.ts';
 
-/** Names of the volumes of a lab. */
+/** Lists the names of a lab's volumes. */
 export async function volumes(api: DockerApi, lab: string): Promise<readonly string[]> {
   const filters = { label: [`${label.lab}=${lab}`] };
-  const answer = await api.ask({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
-  return (answer.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
+  const response = await api.ask({ what: 'list volumes' }, (docker) => docker.listVolumes({ filters }));
+  return (response.Volumes ?? []).map(({ Name: name }) => name).toSorted(compareNames);
 }
 
 export async function createVolume(
@@ -20,7 +20,7 @@ export async function createVolume(
   await api.ask({ what: `create the volume ${name}` }, (docker) => docker.createVolume({ Name: name, Labels: labels }));
 }
 
-/** Succeeds if there is no such volume. */
+/** Removes a volume. Succeeds if there is no such volume. */
 export async function removeVolume(api: DockerApi, name: string): Promise<void> {
   // The data of a node can have hundreds of thousands of files.
   const options = { what: `remove the volume ${name}`, timeout: 300_000, accept: [404] };
@@ -35,14 +35,17 @@ export async function removeVolume(api: DockerApi, name: string): Promise<void> 
 }
 
 /**
- * Removes containers that were left when a backend was killed while copying this volume for a snapshot.
+ * Removes the helper containers that were left behind when a backend was killed while copying this volume for a
+ * snapshot.
  * @returns how many there were
  */
 async function removeLeftovers(api: DockerApi, volume: string): Promise<number> {
   const users = await api.ask({ what: `list users of the volume ${volume}` }, (docker) =>
     docker.listContainers({ all: true, filters: { volume: [volume] } }),
   );
-  const leftovers = users.filter(({ Labels: of }) => of?.[label.snapshotOf] !== undefined && !of[label.lab]);
+  const leftovers = users.filter(
+    ({ Labels: labels }) => labels?.[label.snapshotOf] !== undefined && !labels[label.lab],
+  );
   const removals = leftovers.map(({ Id: id }) =>
     api.ask({ what: 'remove a container that copied a volume', accept: [404, 409] }, (docker) =>
       docker.getContainer(id).remove({ force: true }),
@@ -53,8 +56,8 @@ async function removeLeftovers(api: DockerApi, volume: string): Promise<number> 
 }
 
 /**
- * Creates the volumes of a node. Existing ones are reused or recreated, depending on `spec.takesOver`.
- * @returns names of the volumes that were created, and labels of reused volumes that the new container needs
+ * Creates the volumes of a node. Existing ones are reused if `spec.takesOver` is set, and recreated otherwise.
+ * @returns the names of the created volumes, and the labels that the new container inherits from reused ones
  * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
  */
 export async function makeVolumes(
@@ -64,7 +67,7 @@ export async function makeVolumes(
   const made: string[] = [];
   let inherited = {};
   for (const { name } of spec.volumes ?? []) {
-    const labels = await volumeLabels(api, name);
+    const labels = await findVolumeLabels(api, name);
     if (labels !== null) {
       if (labels[label.lab] !== spec.lab || labels[label.node] !== spec.node) {
         throw new LabError(
@@ -85,20 +88,20 @@ export async function makeVolumes(
   return { made, labels: inherited };
 }
 
-/** Names of the volumes of a node. */
+/** Lists the names of a node's volumes. */
 export async function volumesOf(api: DockerApi, id: string): Promise<readonly string[]> {
   const node = await inspectNode(api, id);
-  const named = node?.labels[label.volumes];
-  if (node === null || named === undefined) return [];
-  const ours = await volumes(api, node.lab);
-  return ours.filter((name) => named.includes(JSON.stringify(name)));
+  const volumesLabel = node?.labels[label.volumes];
+  if (node === null || volumesLabel === undefined) return [];
+  const labVolumes = await volumes(api, node.lab);
+  return labVolumes.filter((name) => volumesLabel.includes(JSON.stringify(name)));
 }
 
-async function volumeLabels(api: DockerApi, name: string): Promise<Readonly<Record<string, string>> | null> {
+async function findVolumeLabels(api: DockerApi, name: string): Promise<Readonly<Record<string, string>> | null> {
   try {
     const what = `inspect the volume ${name}`;
-    const answer = await api.ask({ what }, (docker) => docker.getVolume(encodeURIComponent(name)).inspect());
-    return answer.Labels ?? {};
+    const response = await api.ask({ what }, (docker) => docker.getVolume(encodeURIComponent(name)).inspect());
+    return response.Labels ?? {};
   } catch (error) {
     if (error instanceof LabError && error.code === 'engine/not-found') return null;
     throw error;

@@ -6,10 +6,14 @@ import type { SidecarSpec } from '../../specs.ts';
 import type { DockerApi } from '../api.ts';
 import { startSidecar } from './run.ts';
 
-/** Milliseconds for all tries. */
-const checkTimeout = 30_000;
+/** How long the whole check may take. */
+const checkTimeoutMs = 30_000;
 
-/** Tries faults and a capture in a container that has no network and belongs to no lab. @throws LabError 'engine/*' */
+/**
+ * Tests whether the kernel supports link faults and packet capture, by running `quorate-links --check` in a container
+ * that has no network and belongs to no lab.
+ * @throws LabError 'engine/*'
+ */
 export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', image: string): Promise<KernelCheck[]> {
   const run = async (needs: SidecarSpec['needs']) => {
     const { attached } = await startSidecar(api, kind, {
@@ -24,12 +28,12 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
     let output = '';
     attached.onData((bytes) => (output += Buffer.from(bytes).toString()));
     attached.onError((bytes) => (output += Buffer.from(bytes).toString()));
-    await withFallback(new Promise((resolve) => attached.onEnd(resolve)), checkTimeout, null);
+    await withFallback(new Promise((resolve) => attached.onEnd(resolve)), checkTimeoutMs, null);
     await attached.kill();
     return output;
   };
   const output = await run(['net-admin', 'net-raw', 'tun']).catch((error: unknown) => {
-    // An engine without the device starts no container that asks for it.
+    // An engine without the tun device refuses to start a container that requests it, so retry without.
     if (error instanceof LabError && error.detail?.includes('/dev/net/tun') === true)
       return run(['net-admin', 'net-raw']);
     throw error;
@@ -37,7 +41,10 @@ export async function checkKernel(api: DockerApi, kind: 'docker' | 'podman', ima
   return readCheck(output);
 }
 
-/** @param output e.g. `drop ok`, `delay nft: Could not process rule`, a line each */
+/**
+ * Parses the output of `quorate-links --check`.
+ * @param output one line per feature, e.g. `drop ok` or `delay nft: Could not process rule`
+ */
 export const readCheck = (output: string): KernelCheck[] =>
   kernelAbilities.map((ability) => {
     const [, result = `no result: ${output.trim()}`] = new RegExp(`^${ability} (.*)$`, 'm').exec(output) ?? [];

@@ -6,7 +6,7 @@ import type { SidecarSpec } from '../../specs.ts';
 import type { DockerApi } from '../api.ts';
 import { limit, needsConfig, needsWords } from '../needs.ts';
 
-/** A sidecar as the engine lists it. */
+/** A sidecar (a helper container in a node's network namespace) as the engine lists it. */
 export interface ListedSidecar {
   readonly id: string;
   readonly name: string;
@@ -16,20 +16,25 @@ export interface ListedSidecar {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** A sidecar with its full name. */
+/** A sidecar specification with its container name and network mode. */
 export interface NamedSidecar extends SidecarSpec {
   readonly name: string;
-  /** It has a network of its own, without any device but `lo`. */
+  /** Whether the sidecar gets its own network namespace, with only `lo`, instead of joining the node's. */
   readonly isApart?: boolean;
-  /** Podman starts no container that depends on a paused one, so the network is named by its path. */
+  /**
+   * Whether the sidecar joins the node's network namespace by its path. Podman refuses to start a container that
+   * depends on a paused one.
+   */
   readonly joinsByPath?: boolean;
 }
 
-/** The sidecars of one lab or of all, in any state. */
+/** Lists the sidecars of one lab or all labs, in any state. */
 export async function listSidecars(api: DockerApi, lab?: string): Promise<readonly ListedSidecar[]> {
   const filters = { label: [lab === undefined ? label.sidecarOf : `${label.sidecarOf}=${lab}`] };
-  const listed = await api.ask({ what: 'list sidecars' }, (docker) => docker.listContainers({ all: true, filters }));
-  return listed.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
+  const containers = await api.ask({ what: 'list sidecars' }, (docker) =>
+    docker.listContainers({ all: true, filters }),
+  );
+  return containers.map(({ Id: id, Names: [name = ''], Labels: labels }) => ({
     id,
     name: name.replace(/^\//, ''),
     lab: labels[label.sidecarOf] ?? '',
@@ -38,25 +43,25 @@ export async function listSidecars(api: DockerApi, lab?: string): Promise<readon
   }));
 }
 
-const labelsOf = ({ node, purpose, labels }: SidecarSpec) => ({
+const buildSidecarLabels = ({ node, purpose, labels }: SidecarSpec) => ({
   [label.sidecar]: purpose,
   [label.sidecarOf]: node.lab,
   [label.node]: node.node,
   ...labels,
 });
 
-/** Creates a sidecar that removes itself when it ends, and whose output is in no log. Returns its id. */
+/** Creates a sidecar container, which removes itself on exit and does not log its output. Returns its id. */
 export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', spec: NamedSidecar): Promise<string> {
   const body: ContainerCreateOptions = {
     name: spec.name,
     Image: spec.image,
     Cmd: [...spec.command],
-    Labels: labelsOf(spec),
+    Labels: buildSidecarLabels(spec),
     OpenStdin: true,
     StdinOnce: true,
     AttachStdin: true,
     HostConfig: {
-      NetworkMode: await networkMode(api, spec),
+      NetworkMode: await getNetworkMode(api, spec),
       ...needsConfig(spec.needs, kind),
       Init: true,
       AutoRemove: true,
@@ -64,36 +69,39 @@ export async function createSidecar(api: DockerApi, kind: 'docker' | 'podman', s
       LogConfig: { Type: 'none', Config: {} },
     },
   };
-  // Not cancelled: the engine would create it all the same, and nobody would remove it.
-  const made = await api.ask({ what: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
+  // This call takes no signal: the engine would create the container anyway, and nobody would remove it.
+  const container = await api.ask({ what: `create ${spec.name}`, timeout: 60_000 }, (docker) =>
     docker.createContainer(body),
   );
-  return made.id;
+  return container.id;
 }
 
-async function networkMode(api: DockerApi, { node, isApart, joinsByPath }: NamedSidecar): Promise<string> {
+async function getNetworkMode(api: DockerApi, { node, isApart, joinsByPath }: NamedSidecar): Promise<string> {
   if (isApart === true) return 'none';
   if (joinsByPath !== true) return `container:${node.id}`;
-  const answer = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(node.id).inspect());
-  return `ns:${answer.NetworkSettings.SandboxKey}`;
+  const inspected = await api.ask({ what: 'inspect the node' }, (docker) => docker.getContainer(node.id).inspect());
+  return `ns:${inspected.NetworkSettings.SandboxKey}`;
 }
 
-/** What a user would type to create a sidecar, and unless it is apart to start it. */
+/** Formats the shell command that creates a sidecar and, unless it is isolated, starts it. */
 export function sidecarLine(cli: string, spec: NamedSidecar): string {
   const { node, isApart = false, joinsByPath = false } = spec;
   const path = `ns:"$(${cli} ${shellLine(['inspect', '--format', '{{.NetworkSettings.SandboxKey}}', node.name])})"`;
   const network = joinsByPath ? path : shellLine([isApart ? 'none' : `container:${node.name}`]);
   const start = shellLine([...(isApart ? ['create'] : ['run', '--detach']), '--rm', '--init', '--name', spec.name]);
-  const rest = shellLine([
+  const trailingArgs = shellLine([
     ...needsWords(spec.needs, cli),
-    ...Object.entries(labelsOf(spec)).flatMap(([key, value]) => ['--label', `${key}=${value}`]),
+    ...Object.entries(buildSidecarLabels(spec)).flatMap(([key, value]) => ['--label', `${key}=${value}`]),
     spec.image,
     ...spec.command,
   ]);
-  return `${cli} ${start} --network ${network} ${rest}`;
+  return `${cli} ${start} --network ${network} ${trailingArgs}`;
 }
 
-/** Kills and removes a sidecar. Resolves when it is gone, also if it was removing itself. @param id or its name */
+/**
+ * Kills and removes a sidecar. Resolves when it is gone, even if it was already removing itself.
+ * @param id its id or name
+ */
 export async function removeSidecar(api: DockerApi, id: string): Promise<void> {
   const options = { what: 'remove a sidecar', accept: [404], timeout: 60_000 };
   try {
@@ -105,17 +113,17 @@ export async function removeSidecar(api: DockerApi, id: string): Promise<void> {
   }
 }
 
-/** Seconds that a sidecar has to tidy up after SIGTERM. */
+/** How long a sidecar has to clean up after SIGTERM. */
 export const sidecarGrace = 2;
 
-/** Lets a sidecar end in order, then as {@link removeSidecar}. */
+/** Stops a sidecar gracefully, then removes it with {@link removeSidecar}. */
 export async function endSidecar(api: DockerApi, id: string): Promise<void> {
   try {
     await api.ask({ what: 'stop a sidecar', accept: [304, 404] }, (docker) =>
       docker.getContainer(id).stop({ t: sidecarGrace }),
     );
   } catch (error) {
-    // Podman refuses to stop one that is paused or already ending. Removing it works in any state.
+    // Podman refuses to stop a container that is paused or already exiting. Removal works in any state.
     if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
   }
   await removeSidecar(api, id);

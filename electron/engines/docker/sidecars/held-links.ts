@@ -6,16 +6,19 @@ import { readStoredLinks } from '../../link-program.ts';
 import type { DockerApi } from '../api.ts';
 import type { ListedSidecar } from './containers.ts';
 
-/** The faults that a sidecar applies to its node, or keeps for it while the node is not running. */
+/** The link faults that a sidecar applies to its node, or stores for it while the node is not running. */
 export interface Held {
   readonly sidecar: ListedSidecar;
-  /** Tag of its image. */
+  /** The tag of the sidecar's image. */
   readonly image: string;
-  /** Including those that have ended since. */
+  /** The faults in the sidecar's label, including those that have expired. */
   readonly links: readonly LabLink[];
 }
 
-/** What is read of a sidecar and of its node. The times are `0001-01-01T00:00:00Z` if it was never started. */
+/**
+ * The fields that are read from the inspection of a sidecar or its node. The times are `0001-01-01T00:00:00Z` if the
+ * container was never started.
+ */
 export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
   readonly State: Pick<ContainerInspectInfo['State'], 'Status' | 'StartedAt'>;
   readonly HostConfig: Pick<ContainerInspectInfo['HostConfig'], 'NetworkMode'>;
@@ -23,16 +26,17 @@ export interface ContainerFacts extends Pick<ContainerInspectInfo, 'Created'> {
 
 type NodeFacts = Pick<ContainerFacts, 'State'>;
 
-/** Whether it is a sidecar for faults. */
+/** Checks whether a sidecar is one that applies link faults. */
 export const hasLinks = ({ labels }: ListedSidecar): boolean => labels[label.links] !== undefined;
 
-/** Whether a container has a network that a sidecar can join. */
+/** Checks whether a container has a network namespace that a sidecar can join. */
 const isUp = ({ State: { Status: status } }: NodeFacts): boolean => status === 'running' || status === 'paused';
 
 /**
- * Whether the faults of a sidecar count. A node gets a new network at each start, while an older sidecar keeps running
- * in the old one. A node that is not running can also have a sidecar that is never started, and only keeps its faults.
- * @param node null between two containers of a node
+ * Checks whether a sidecar's faults are current. A node gets a new network namespace at each start, so a sidecar that
+ * started before it keeps running in the old one and has no effect. A node that is not running can instead have a
+ * placeholder sidecar, which is never started and only stores its faults.
+ * @param node null while the node has no container, i.e. while it is being recreated
  */
 export function counts(sidecar: ContainerFacts, node: NodeFacts | null): boolean {
   const isAfterStart = (time: string) => node === null || Date.parse(time) >= Date.parse(node.State.StartedAt);
@@ -40,38 +44,41 @@ export function counts(sidecar: ContainerFacts, node: NodeFacts | null): boolean
   return node !== null && isUp(sidecar) && isAfterStart(sidecar.State.StartedAt);
 }
 
-/** Null if there is no such container. @param id or its name */
+/** Inspects a container, or returns null if it does not exist. @param id its id or name */
 async function inspectContainer(api: DockerApi, id: string): Promise<ContainerInspectInfo | null> {
-  const answer = await api.ask({ what: 'inspect a container', accept: [404] }, (docker) =>
+  const container = await api.ask({ what: 'inspect a container', accept: [404] }, (docker) =>
     docker.getContainer(id).inspect(),
   );
-  return answer.State === undefined ? null : answer;
+  return container.State === undefined ? null : container;
 }
 
 /**
- * A listing only has the start of a node that runs. The engine hangs for an unreachable one, which must not hide all
- * labs.
+ * Returns a node's status and start time. The listing has the start time only for running nodes, so others are
+ * inspected. An unreachable node is skipped, because the engine would hang on it and hide all labs.
  */
-async function nodeFacts(api: DockerApi, node: FoundNode | undefined): Promise<NodeFacts | null> {
+async function getNodeFacts(api: DockerApi, node: FoundNode | undefined): Promise<NodeFacts | null> {
   if (node === undefined || node.state === 'unreachable') return null;
   if (node.state !== 'running' || node.since === null) return inspectContainer(api, node.id);
   return { State: { Status: node.state, StartedAt: new Date(node.since).toISOString() } };
 }
 
-/** For each node the newest sidecar that counts: it ends the one before it. Asks nothing if there are no sidecars. */
+/**
+ * Returns each node's link faults, from its newest current sidecar, which supersedes any older one. Makes no request if
+ * there are no sidecars.
+ */
 export async function readHeld(
   api: DockerApi,
   sidecars: readonly ListedSidecar[],
   nodes: Found['nodes'],
 ): Promise<readonly Held[]> {
   const read = async (sidecar: ListedSidecar) => {
-    const found = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
-    const [own, node] = await Promise.all([inspectContainer(api, sidecar.id), nodeFacts(api, found)]);
+    const listedNode = nodes.find(({ lab, node }) => lab === sidecar.lab && node === sidecar.node);
+    const [container, node] = await Promise.all([inspectContainer(api, sidecar.id), getNodeFacts(api, listedNode)]);
     const links = readStoredLinks(sidecar.labels[label.links]);
-    if (own === null || links === null || !counts(own, node)) return [];
-    return [{ sidecar, image: own.Config.Image, links, createdAt: Date.parse(own.Created) }];
+    if (container === null || links === null || !counts(container, node)) return [];
+    return [{ sidecar, image: container.Config.Image, links, createdAt: Date.parse(container.Created) }];
   };
-  const all = (await Promise.all(sidecars.filter(hasLinks).map(read))).flat();
-  const oldestFirst = all.toSorted((a, b) => a.createdAt - b.createdAt);
-  return [...new Map(oldestFirst.map((held) => [`${held.sidecar.lab} ${held.sidecar.node}`, held])).values()];
+  const current = (await Promise.all(sidecars.filter(hasLinks).map(read))).flat();
+  const oldestFirst = current.toSorted((a, b) => a.createdAt - b.createdAt);
+  return [...new Map(oldestFirst.map((faults) => [`${faults.sidecar.lab} ${faults.sidecar.node}`, faults])).values()];
 }

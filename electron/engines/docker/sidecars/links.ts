@@ -26,12 +26,12 @@ import { lasting, untilReady } from '../../link-program.ts';
 import { heldBy, linksOf, plan, sidecarFor, type LabFaults, type Replacement } from './plan.ts';
 import { startSidecar } from './run.ts';
 
-/** Nodes whose sidecars are replaced at the same time. */
-const nodesAtOnce = 10;
+/** How many nodes have their sidecars replaced concurrently. */
+const maxConcurrentNodes = 10;
 
 /**
- * Faults of links between containers. A node with faults has one sidecar, whose labels describe them. To change them,
- * it is replaced.
+ * Implements link faults for Docker and Podman. A node with faults has one sidecar container, which applies them and
+ * records them in its labels. Labels are immutable, so changing the faults replaces the sidecar.
  */
 export class SidecarLinks implements EngineLinks {
   constructor(
@@ -41,23 +41,23 @@ export class SidecarLinks implements EngineLinks {
   ) {}
 
   readonly change: EngineLinks['change'] = async (lab, edit, work) => {
-    // Most labs never have a fault.
+    // Fast path without the lock, since most labs never have a fault.
     if (edit([]).length === 0 && !(await listSidecars(this.api, lab)).some(hasLinks)) return [];
-    // Before the turn, since a build can take minutes.
+    // Get the image before taking the lock, since a build can take minutes.
     const image = edit([]).length === 0 ? undefined : await work.image?.();
     return linksInTurn(lab, work.signal, async () => {
       const before = await this.#read(lab);
-      const wanted = sortedLinks(edit(linksOf(before)));
+      const desired = sortedLinks(edit(linksOf(before)));
       try {
-        await this.#replaceAll(plan(before, wanted, image), work.onCommand);
+        await this.#replaceAll(plan(before, desired, image), work.onCommand);
       } catch (error) {
-        // Half of a partition is another fault than the one that was asked for. If this fails too, the listing shows
-        // what acts.
+        // Roll back, because a half-applied partition is a different fault from the requested one. If that fails too,
+        // the listing shows what is in effect.
         const undo = async () => this.#replaceAll(plan(await this.#read(lab), linksOf(before), image), work.onCommand);
-        if (wanted.length > 0) await undo().catch(() => undefined);
+        if (desired.length > 0) await undo().catch(() => undefined);
         throw error;
       }
-      return wanted;
+      return desired;
     });
   };
 
@@ -66,60 +66,70 @@ export class SidecarLinks implements EngineLinks {
     const { cli } = this.traits();
     return plan(before, sortedLinks(edit(linksOf(before))), image).flatMap(({ next, old }) => [
       ...(next === null ? [] : [sidecarLine(cli, next)]),
-      ...old.map(({ name }) => endLine(cli, name)),
+      ...old.map(({ name }) => formatStopCommand(cli, name)),
     ]);
   };
 
   readonly check: NonNullable<EngineLinks['check']> = (image) => checkKernel(this.api, this.kind, image);
 
-  /** Starts a node, and gives its new network the faults that it had. */
+  /** Starts a node, and reapplies its link faults in its new network namespace. */
   async startNode(id: string, start: () => Promise<void>, onCommand?: LinkWork['onCommand']): Promise<void> {
-    const node = await this.#withSidecars(id, hasLinks);
+    const node = await this.#findNodeWithSidecar(id, hasLinks);
     if (node === null) return start();
     await linksInTurn(node.lab, null, async () => {
-      const held = heldBy(await this.#read(node.lab), node.node);
+      const nodeFaults = heldBy(await this.#read(node.lab), node.node);
       await start();
-      const now = await this.#read(node.lab);
-      const own = plan(now, lasting(held?.links ?? []), held?.image, node.node);
-      await this.#replaceAll(own, onCommand);
+      const afterStart = await this.#read(node.lab);
+      const replacements = plan(afterStart, lasting(nodeFaults?.links ?? []), nodeFaults?.image, node.node);
+      await this.#replaceAll(replacements, onCommand);
     });
   }
 
   /**
-   * Removes the sidecars of a node before the node: Podman would refuse, and Docker would leave them running.
-   * @param keepsFaults whether they go on in the next container of this node
+   * Removes a node's sidecars, which must happen before the node is removed: Podman would refuse to remove the node,
+   * and Docker would leave them running.
+   * @param keepsFaults whether to preserve the faults for the node's next container
    */
   async releaseNode(id: string, keepsFaults: boolean): Promise<void> {
-    const node = await this.#withSidecars(id, () => true);
+    const node = await this.#findNodeWithSidecar(id, () => true);
     if (node === null) return;
     await linksInTurn(node.lab, null, async () => {
       const old = (await listSidecars(this.api, node.lab)).filter((sidecar) => sidecar.node === node.node);
       const lab = keepsFaults ? await this.#read(node.lab) : null;
-      const held = lab === null ? undefined : heldBy(lab, node.node);
-      const links = lasting(held?.links ?? []);
-      if (lab !== null && held !== undefined && links.length > 0)
-        await createSidecar(this.api, this.kind, { ...sidecarFor(lab, node, links, held.image), isApart: true });
-      // Otherwise its servers would reach the other side of a cut for a moment.
+      const nodeFaults = lab === null ? undefined : heldBy(lab, node.node);
+      const links = lasting(nodeFaults?.links ?? []);
+      if (lab !== null && nodeFaults !== undefined && links.length > 0)
+        await createSidecar(this.api, this.kind, { ...sidecarFor(lab, node, links, nodeFaults.image), isApart: true });
+      // Kill the node first, or its servers would briefly reach the other side of a cut.
       if (node.state === 'running') await kill(this.api, id);
       await allEnded(old.map((sidecar) => removeSidecar(this.api, sidecar.id)));
     });
   }
 
-  /** The node, if it has such a sidecar. One call while the engine has none. */
-  async #withSidecars(id: string, isWanted: (sidecar: ListedSidecar) => boolean): Promise<FoundNode | null> {
+  /**
+   * Returns the node if it has a sidecar that matches `isWanted`, or else null. Costs only one request if the engine
+   * has no such sidecars.
+   */
+  async #findNodeWithSidecar(id: string, isWanted: (sidecar: ListedSidecar) => boolean): Promise<FoundNode | null> {
     const sidecars = (await listSidecars(this.api)).filter(isWanted);
-    const found = sidecars.length === 0 ? null : await inspectNode(this.api, id);
-    return sidecars.some(({ lab, node }) => lab === found?.lab && node === found.node) ? found : null;
+    const inspected = sidecars.length === 0 ? null : await inspectNode(this.api, id);
+    return sidecars.some(({ lab, node }) => lab === inspected?.lab && node === inspected.node) ? inspected : null;
   }
 
   async #read(lab: string): Promise<LabFaults> {
     const { api } = this;
-    const [nodes, networks, all] = await Promise.all([
+    const [nodes, networks, allSidecars] = await Promise.all([
       listNodes(api, lab),
       listNetworks(api, lab),
       listSidecars(api, lab),
     ]);
-    return { kind: this.kind, nodes, networks, sidecars: all.filter(hasLinks), held: await readHeld(api, all, nodes) };
+    return {
+      kind: this.kind,
+      nodes,
+      networks,
+      sidecars: allSidecars.filter(hasLinks),
+      held: await readHeld(api, allSidecars, nodes),
+    };
   }
 
   async #replaceAll(replacements: readonly Replacement[], onCommand?: LinkWork['onCommand']): Promise<void> {
@@ -128,17 +138,19 @@ export class SidecarLinks implements EngineLinks {
       { traits },
       replacements.flatMap(({ next }) => next?.needs ?? []),
     );
-    const call = (line: string, calling: Promise<unknown>) => {
+    const reportCall = (line: string, calling: Promise<unknown>) => {
       onCommand?.(line, calling);
       return calling;
     };
     const replace = async ({ next, links, old }: Replacement) => {
-      // The new one first, so that the faults that stay have no gap.
-      if (next !== null) await call(sidecarLine(traits.cli, next), this.#apply(next, links));
-      await Promise.all(old.map(({ id, name }) => call(endLine(traits.cli, name), endSidecar(this.api, id))));
+      // Start the new sidecar before stopping the old one, so that unchanged faults are never interrupted.
+      if (next !== null) await reportCall(sidecarLine(traits.cli, next), this.#apply(next, links));
+      await Promise.all(
+        old.map(({ id, name }) => reportCall(formatStopCommand(traits.cli, name), endSidecar(this.api, id))),
+      );
     };
-    const inTurn = pLimit(nodesAtOnce);
-    await allEnded(replacements.map((one) => inTurn(() => replace(one))));
+    const limit = pLimit(maxConcurrentNodes);
+    await allEnded(replacements.map((one) => limit(() => replace(one))));
   }
 
   async #apply(spec: NamedSidecar, links: readonly LabLink[]): Promise<void> {
@@ -155,4 +167,4 @@ export class SidecarLinks implements EngineLinks {
   }
 }
 
-const endLine = (cli: string, name: string) => `${cli} stop -t ${sidecarGrace} ${name}`;
+const formatStopCommand = (cli: string, name: string) => `${cli} stop -t ${sidecarGrace} ${name}`;

@@ -6,56 +6,61 @@ import type { ListedSidecar, NamedSidecar } from './containers.ts';
 import type { Held } from './held-links.ts';
 import { holderOf, lasting, linkProgram, linksPurpose } from '../../link-program.ts';
 
-/** A lab with its faults. */
+/** A lab's nodes and networks, together with the sidecars that apply its link faults. */
 export interface LabFaults extends Omit<Found, 'missing'> {
   readonly kind: 'docker' | 'podman';
-  /** All sidecars for faults, also those that do not count. */
+  /** All link fault sidecars, including stale ones. */
   readonly sidecars: readonly ListedSidecar[];
   readonly held: readonly Held[];
 }
 
-/** What has to happen on one node. */
+/** The change for one node: start the sidecar `next` with the faults `links`, then remove the sidecars in `old`. */
 export interface Replacement {
-  /** Null if it needs no new sidecar. */
+  /** The new sidecar, or null if the node needs none. */
   readonly next: NamedSidecar | null;
   readonly links: readonly LabLink[];
   readonly old: readonly ListedSidecar[];
 }
 
-/** The sidecar that counts for a node. */
+/** Finds the current sidecar of a node, with its faults. */
 export const heldBy = ({ held }: LabFaults, node: string) => held.find(({ sidecar }) => sidecar.node === node);
 
-/** All faults that act, or wait for their node to start. */
+/** Lists the lab's unexpired faults, both those in effect and those waiting for their node to start. */
 export const linksOf = ({ held }: LabFaults) => lasting(held.flatMap(({ links }) => links));
 
 /**
- * What each node needs so that exactly the wanted faults act. Faults of a node without a container are dropped.
- * @param image default: that of a sidecar of the lab, since only existing faults are wanted then
- * @param only the one node to look at
+ * Plans which sidecars to start and remove so that exactly the desired faults are in effect. Faults that involve a node
+ * without a container are dropped.
+ * @param image the sidecar image. If undefined, no new faults are being added, and the image of an existing sidecar is
+ *   used
+ * @param only restricts the plan to this node
  */
 export function plan(
   lab: LabFaults,
-  wanted: readonly LabLink[],
+  desired: readonly LabLink[],
   image: string | undefined,
   only?: string,
 ): Replacement[] {
   const exists = (name: string) => lab.nodes.some(({ node }) => node === name);
   const names =
-    only === undefined ? new Set([...wanted.map(holderOf), ...lab.sidecars.map(({ node }) => node)]) : [only];
+    only === undefined ? new Set([...desired.map(holderOf), ...lab.sidecars.map(({ node }) => node)]) : [only];
   return [...names].flatMap((name): Replacement[] => {
-    const links = wanted.filter((link) => holderOf(link) === name && exists(link.from) && exists(link.to));
+    const links = desired.filter((link) => holderOf(link) === name && exists(link.from) && exists(link.to));
     const held = heldBy(lab, name);
-    const own = lab.sidecars.filter(({ node }) => node === name);
+    const existing = lab.sidecars.filter(({ node }) => node === name);
     const node = lab.nodes.find((one) => one.node === name);
     const tag = image ?? held?.image ?? lab.held[0]?.image;
-    if (node === undefined || links.length === 0 || tag === undefined) return [{ next: null, links, old: own }];
+    if (node === undefined || links.length === 0 || tag === undefined) return [{ next: null, links, old: existing }];
     const isSame = JSON.stringify(sortedLinks(links)) === JSON.stringify(sortedLinks(lasting(held?.links ?? [])));
-    if (isSame) return [{ next: null, links, old: own.filter(({ id }) => id !== held?.sidecar.id) }];
-    return [{ next: sidecarFor(lab, node, links, tag), links, old: own }];
+    if (isSame) return [{ next: null, links, old: existing.filter(({ id }) => id !== held?.sidecar.id) }];
+    return [{ next: sidecarFor(lab, node, links, tag), links, old: existing }];
   });
 }
 
-/** The next sidecar of a node. @throws LabError 'input/invalid' if a peer has no address */
+/**
+ * Builds the specification of a node's next sidecar, numbered after its existing ones.
+ * @throws LabError 'input/invalid' if a peer has no address
+ */
 export function sidecarFor(lab: LabFaults, node: FoundNode, links: readonly LabLink[], image: string): NamedSidecar {
   const numbers = lab.sidecars
     .filter((one) => one.node === node.node)
