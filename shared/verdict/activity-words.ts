@@ -4,17 +4,18 @@ import { hasVotes, type DatabaseView, type Traits } from '../model/database.ts';
 import type { Quorum } from '../model/quorum.ts';
 import { listed, plural } from '../text/sentences.ts';
 
-/** Who promotes a copy, e.g. `promotion by hand`. Empty if a majority elects the leader. */
+/** Says who promotes a replica, e.g. `promotion by hand`. Empty if a majority elects the leader. */
 export function promotionOf(database: DatabaseView): string {
   return hasVotes(database) ? '' : `promotion ${promotedBy(database)}`;
 }
 
-/** `by Pacemaker`, or `by hand`. */
+/** Names who promotes a replica: `by Pacemaker`, or `by hand`. */
 export const promotedBy = (database: DatabaseView): string => `by ${database.promotedBy ?? 'hand'}`;
 
 /**
- * Describes a database without votes, in two parts: `1 active, 1 of 2 backups in sync · promotion by hand`,
- * `1 active, 1 of 2 backups can take over · promotion by Pacemaker`, `2 active · split`, `none active · no writes`.
+ * Describes a primary/standby database (one without votes) in two parts:
+ * `1 active, 1 of 2 backups in sync · promotion by hand`, `1 active, 1 of 2 backups can take over · promotion by
+ * Pacemaker`, `2 active · split`, `none active · no writes`.
  */
 export function activityWords(database: DatabaseView, { state, leaders, canLose }: Quorum): string {
   const words = copyWords(database);
@@ -25,21 +26,22 @@ export function activityWords(database: DatabaseView, { state, leaders, canLose 
   const synced = inSync(database).length;
   const ready = followers(database).length;
   if (backups === 0) return `${active}, no ${words.backup} · can lose 0`;
-  const all = words.backups(backups);
-  const ofAll = ready < synced ? `${ready} of ${all} can take over` : `${synced} of ${all} in sync`;
-  const isInVain = database.promotedBy !== undefined && ready > 0 && canLose === 0;
-  return `${active}, ${ready === backups ? all : ofAll} · ${isInVain ? 'can lose 0' : promotionOf(database)}`;
+  const allBackups = words.backups(backups);
+  const someBackups = ready < synced ? `${ready} of ${allBackups} can take over` : `${synced} of ${allBackups} in sync`;
+  // A backup is ready, but the automatic failover would still not keep writes going.
+  const cannotFailOver = database.promotedBy !== undefined && ready > 0 && canLose === 0;
+  return `${active}, ${ready === backups ? allBackups : someBackups} · ${cannotFailOver ? 'can lose 0' : promotionOf(database)}`;
 }
 
-/** The active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. */
+/** Names the active nodes, e.g. `node-1 is active`, `node-1 is active but disconnected`. */
 export function activeWords(database: DatabaseView, { state, leaders }: Quorum): string {
   const where = copyWords(database).areActive(leaders);
   return state === 'no-leader' ? `${where} but disconnected` : where;
 }
 
 /**
- * For a split, e.g. `node-2 takes writes; node-1 acknowledges no write, but still answers reads`. Null if all sides
- * acknowledge writes.
+ * Describes a split brain in which commits block on some side, e.g. `node-2 takes writes; node-1 acknowledges no write,
+ * but still answers reads`. Null if all sides acknowledge writes.
  */
 export function waitingWords({ leaders, waiting = [] }: Pick<Quorum, 'leaders' | 'waiting'>): string | null {
   if (waiting.length === 0) return null;
@@ -60,36 +62,39 @@ interface Cell {
 }
 
 /**
- * The worst problem of databases without votes: several active copies, or none. Null if each has one, or its
- * state is unknown.
+ * Returns the headline for the worst problem among databases without votes: several active replicas, or none. Null if
+ * each has exactly one, or its state is unknown.
  */
 export function activityProblem(cells: readonly Cell[]): { readonly text: string; readonly detail: string } | null {
   const inState = (state: Quorum['state']) => cells.filter(({ quorum }) => !quorum.votes && quorum.state === state);
-  const [split, none] = [inState('split'), inState('no-leader')];
-  const shorts = (some: readonly Cell[]) => listed(some.map(({ short }) => short));
+  const [split, withoutActive] = [inState('split'), inState('no-leader')];
+  const formatNames = (selected: readonly Cell[]) => listed(selected.map(({ short }) => short));
   if (split.length > 0) {
     const nodes = [...new Set(split.flatMap(({ quorum }) => quorum.leaders))].toSorted();
-    const text = `${shorts(split)} ${plural(split.length, 'is', 'are')} split`;
+    const text = `${formatNames(split)} ${plural(split.length, 'is', 'are')} split`;
     const waiting = split.flatMap(({ quorum }) => quorum.waiting ?? []);
-    const all = `${listed(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes`;
-    return { text, detail: waitingWords({ leaders: nodes, waiting }) ?? all };
+    const allWrite = `${listed(nodes)} ${nodes.length === 2 ? 'both' : 'all'} take writes`;
+    return { text, detail: waitingWords({ leaders: nodes, waiting }) ?? allWrite };
   }
-  const [first] = none;
+  const [first] = withoutActive;
   if (first === undefined) return null;
-  const cut = [...new Set(none.flatMap(({ quorum }) => quorum.leaders))].toSorted();
-  if (none.every(({ quorum }) => quorum.leaders.length > 0))
+  const cut = [...new Set(withoutActive.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  if (withoutActive.every(({ quorum }) => quorum.leaders.length > 0))
     return {
-      text: `Clients cannot write to ${shorts(none)}`,
+      text: `Clients cannot write to ${formatNames(withoutActive)}`,
       detail: `${copyWords(first).areActive(cut)} but disconnected · ${first.promotion}`,
     };
-  const text = `${shorts(none)} ${plural(none.length, 'has', 'have')} no ${copyWords(first).missing}`;
+  const text = `${formatNames(withoutActive)} ${plural(withoutActive.length, 'has', 'have')} no ${copyWords(first).missing}`;
   return { text, detail: `No writes · ${first.promotion}` };
 }
 
-/** For databases that an operator promotes, e.g. `node-1 is active · promotion by hand`. Empty if there are none. */
-export function manualPromotionNote(byHand: readonly Cell[]): string {
-  const nodes = [...new Set(byHand.flatMap(({ quorum }) => quorum.leaders))].toSorted();
-  const [first] = byHand;
+/**
+ * Returns the headline's note about manually promoted databases, e.g. `node-1 is active · promotion by hand`. Empty if
+ * there are none.
+ */
+export function manualPromotionNote(manualCells: readonly Cell[]): string {
+  const nodes = [...new Set(manualCells.flatMap(({ quorum }) => quorum.leaders))].toSorted();
+  const [first] = manualCells;
   if (first === undefined || nodes.length === 0) return '';
   return `${copyWords(first).areActive(nodes)} · ${first.promotion}`;
 }

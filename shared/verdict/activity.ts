@@ -1,7 +1,7 @@
 import { isCutFrom, type DatabaseView, type Replica } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
-/** Whether a backup is in sync with its source. */
+/** The replication state of a backup (standby): whether it is in sync with its source. */
 export interface Following {
   /**
    * `follows`: its source responds, is active, and is connected. `behind`: the same, but rows are missing.
@@ -13,9 +13,9 @@ export interface Following {
 }
 
 /**
- * Whether a backup is in sync. Checks the source and the connection to it, because ovsdb-server's sync-status
- * still says `replicating` long after the source has died. Null for a copy that is not a backup or does not
- * respond.
+ * Determines whether a backup is in sync. Checks the source and the connection to it, because ovsdb-server's
+ * sync-status still says `replicating` long after the source has died. Returns null for a replica that is not a backup
+ * or does not respond.
  */
 export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, 'replicas'>): Following | null {
   if (replica.kind !== 'standby' || !replica.answers) return null;
@@ -29,12 +29,12 @@ export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, '
   if (sync.unset === true) return outOfSync('it has no source');
   const sender = source ?? (active.length === 1 ? active[0] : undefined);
   if (sender !== undefined && isCutFrom(replica, sender.node)) return outOfSync(`its link to ${sender.node} is cut`);
-  // The source is a virtual IP address, which the active server has. The connection proves nothing: a
-  // connection to a dead server is listed for minutes.
+  // A source that is no node is a virtual IP address, which the active server holds. The connection proves nothing: a
+  // connection to a dead server stays listed for minutes.
   if (source === undefined && active.length !== 1) {
     if (replicas.some(({ asking }) => asking === true)) return { state: 'unknown', why: 'waiting for other servers' };
-    const hung = active.length === 0 ? replicas.find(mayBeActive) : undefined;
-    if (hung !== undefined) return outOfSync(`${hung.node} does not respond`);
+    const unresponsive = active.length === 0 ? replicas.find(mayBeActive) : undefined;
+    if (unresponsive !== undefined) return outOfSync(`${unresponsive.node} does not respond`);
     return outOfSync(
       active.length === 0 ? 'no server is active' : `${active.map(({ node }) => node).join(' and ')} are active`,
     );
@@ -49,12 +49,12 @@ export function followingOf(replica: Replica, { replicas }: Pick<DatabaseView, '
     if (!source.answers || source.leads === null) return outOfSync(`${source.node} does not respond`);
     if (!source.leads && sync.cascades !== true) return outOfSync(`${source.node} is not active`);
     if (!source.leads) {
-      // Standbys can follow each other in a circle. So that this ends, the source sees this one as silent.
-      const above = followingOf(source, {
+      // Cascading standbys can form a cycle. Marking this one as unresponsive ends the recursion.
+      const upstream = followingOf(source, {
         replicas: replicas.map((one) => (one === replica ? { ...one, answers: false } : one)),
       });
-      if (above?.state === 'unknown') return above;
-      if (above?.state === 'outOfSync') return outOfSync(`its source ${source.node} does not replicate`);
+      if (upstream?.state === 'unknown') return upstream;
+      if (upstream?.state === 'outOfSync') return outOfSync(`its source ${source.node} does not replicate`);
     }
     if (source.cut === true) return outOfSync(`${source.node} is disconnected`);
   }
@@ -70,7 +70,7 @@ export function mayBeActive({ kind, answers, leads }: Replica): boolean {
   return kind === 'unknown' && !answers && leads === true;
 }
 
-/** Backups that copy from the active server, including those that are behind or impaired. */
+/** Lists the backups that replicate from the active server, including those that are behind or impaired. */
 export function inSync(database: DatabaseView): readonly Replica[] {
   return database.replicas.filter((replica) =>
     ['follows', 'behind'].includes(followingOf(replica, database)?.state ?? ''),
@@ -78,8 +78,8 @@ export function inSync(database: DatabaseView): readonly Replica[] {
 }
 
 /**
- * Nodes whose backups can take over: they copy from the active server, nothing is wrong with them, and they are not
- * passed over.
+ * Lists the nodes whose backups can take over: they replicate from the active server, are not impaired, and are not
+ * excluded from promotion (`passedOver`).
  */
 export function followers(database: DatabaseView): readonly string[] {
   return inSync(database)
@@ -88,15 +88,15 @@ export function followers(database: DatabaseView): readonly string[] {
 }
 
 /**
- * The copies that a manager or an operator could promote, current or not. That includes one whose node runs but says
- * nothing, since it may respond to them.
+ * Lists the replicas that a failover manager or an administrator could promote, whether or not they are up to date.
+ * That includes an unresponsive one on a running node, since it may respond to them.
  */
 export function promotable({ replicas }: Pick<DatabaseView, 'replicas'>): readonly Replica[] {
-  const isAlone = (own: Replica) =>
-    own.cut === true ||
-    (own.cutFrom !== undefined &&
-      replicas.every((other) => other === own || !other.answers || isCutFrom(own, other.node)));
-  // A manager does not consider a copy that it has blocked itself, or cannot reach. It does not notice one that is
+  const isIsolated = (replica: Replica) =>
+    replica.cut === true ||
+    (replica.cutFrom !== undefined &&
+      replicas.every((other) => other === replica || !other.answers || isCutFrom(replica, other.node)));
+  // A manager does not consider a replica that it has blocked itself, or cannot reach. It does not notice one that is
   // behind or cannot write.
   const isRuledOut = ({ impaired, passedOver }: Replica) =>
     passedOver !== undefined || (impaired !== undefined && !['behind', 'cannot-write'].includes(impaired.cause));
@@ -105,7 +105,7 @@ export function promotable({ replicas }: Pick<DatabaseView, 'replicas'>): readon
       ['standby', 'joining', 'candidate', 'unknown'].includes(one.kind) &&
       one.leads !== true &&
       !isRuledOut(one) &&
-      !(isAlone(one) && replicas.length > 2),
+      !(isIsolated(one) && replicas.length > 2),
   );
 }
 
@@ -117,7 +117,10 @@ export function hasStaleBackup(database: DatabaseView): boolean {
   });
 }
 
-/** What is wrong with a copy as a successor, in a sentence without a full stop. Null if nothing is known against it. */
+/**
+ * Returns why a replica is unfit to become the primary, in a sentence without a full stop. Null if nothing is known
+ * against it.
+ */
 export function whyUnfit(replica: Replica, database: DatabaseView): string | null {
   if (replica.impaired !== undefined) return replica.impaired.message;
   const following = followingOf(replica, database);
@@ -126,22 +129,23 @@ export function whyUnfit(replica: Replica, database: DatabaseView): string | nul
 }
 
 /**
- * The equivalent of a quorum for databases without votes: exactly one copy is active. A disconnected copy that
- * claims to be active counts, too. It still accepts writes from its own node, so two such copies are a split.
+ * Computes the equivalent of a quorum for a database without votes: its state is `quorum` if exactly one replica is
+ * active. A disconnected replica that claims to be active counts, too. It still accepts writes from its own node, so
+ * two such replicas are a split brain.
  */
 export function activityOf(database: DatabaseView): Tally {
-  const copies = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
-  const responding = copies.filter(({ answers, leads }) => answers && leads !== null);
-  const claims = responding.filter(({ leads }) => leads === true);
+  const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'spare');
+  const responding = dataReplicas.filter(({ answers, leads }) => answers && leads !== null);
+  const claimingActive = responding.filter(({ leads }) => leads === true);
   // A backup that cannot write stops replicating and calls itself active, but accepts no writes.
-  const writable = claims.filter(({ impaired }) => impaired?.cause !== 'cannot-write');
-  const active = writable.length > 0 ? writable : claims;
-  const [one] = active;
-  const asking = copies.some((replica) => replica.asking === true);
-  const kinds = copies.map(({ kind }) => kind);
+  const writable = claimingActive.filter(({ impaired }) => impaired?.cause !== 'cannot-write');
+  const active = writable.length > 0 ? writable : claimingActive;
+  const [firstActive] = active;
+  const asking = dataReplicas.some((replica) => replica.asking === true);
+  const kinds = dataReplicas.map(({ kind }) => kind);
   // If no server responds but their nodes report them as stopped, none of them can be active.
   const isKnown = responding.length > 0 || (kinds.includes('stopped') && !kinds.includes('unknown'));
-  const state = stateOf(responding, active, asking || !isKnown || copies.some(mayBeActive));
+  const state = deriveState(responding, active, asking || !isKnown || dataReplicas.some(mayBeActive));
   const waiting = active.filter(({ commitsWait }) => commitsWait === true).map(({ node }) => node);
   return {
     ...(state === 'split' && waiting.length > 0 ? { waiting } : {}),
@@ -150,23 +154,30 @@ export function activityOf(database: DatabaseView): Tally {
     voters: 0,
     needed: 0,
     answering: responding.length,
-    leader: state === 'quorum' ? (one?.node ?? null) : null,
+    leader: state === 'quorum' ? (firstActive?.node ?? null) : null,
     leaders: active.map(({ node }) => node),
     term: null,
     voting: responding.map(({ node }) => node),
     impaired: state === 'quorum' ? database.replicas.flatMap((replica) => whyUnfit(replica, database) ?? []) : [],
-    members: copies.map(({ node }) => node),
+    members: dataReplicas.map(({ node }) => node),
     asking,
     disagreeing: state === 'split' ? active.map(({ node }) => node) : [],
     disagreement: null,
   };
 }
 
-/** @param open whether a server that does not respond can be active */
-function stateOf(responding: readonly Replica[], active: readonly Replica[], open: boolean): QuorumState {
+/**
+ * Derives the state from the number of active replicas.
+ * @param mayHaveUnseenActive whether a server that does not respond could be active
+ */
+function deriveState(
+  responding: readonly Replica[],
+  active: readonly Replica[],
+  mayHaveUnseenActive: boolean,
+): QuorumState {
   if (active.length > 1) return 'split';
-  if (active.length === 0) return open ? 'unknown' : 'no-leader';
-  const others = responding.some((replica) => !active.includes(replica) && replica.cut !== true);
+  if (active.length === 0) return mayHaveUnseenActive ? 'unknown' : 'no-leader';
+  const hasConnectedOthers = responding.some((replica) => !active.includes(replica) && replica.cut !== true);
   // A disconnected server accepts no writes from other nodes. On a single node there are no others.
-  return active[0]?.cut === true && others ? 'no-leader' : 'quorum';
+  return active[0]?.cut === true && hasConnectedOthers ? 'no-leader' : 'quorum';
 }

@@ -3,8 +3,8 @@ import { diskSize } from '../text/disk-size.ts';
 import { listed, plural } from '../text/sentences.ts';
 
 /**
- * What users of a database without votes call its copies: active servers and backups, or in PostgreSQL a primary and
- * standbys.
+ * Phrases for the roles in a database without votes, in the product's own terms: active servers and backups, or in
+ * PostgreSQL a primary and standbys.
  */
 export interface CopyWords {
   /** `1 active`, `2 primaries` */
@@ -15,7 +15,7 @@ export interface CopyWords {
   areActive(nodes: readonly string[]): string;
   /** `none active`, `no primary` */
   readonly none: string;
-  /** What a database lacks then: `active copy`, `primary` */
+  /** What a database without an active server is missing: `active copy`, `primary` */
   readonly missing: string;
   /** `the active server`, `the primary` */
   readonly theActive: string;
@@ -23,7 +23,7 @@ export interface CopyWords {
   readonly backup: string;
 }
 
-/** Builds the phrases from the words of the product. */
+/** Builds the phrases from the product's role names. */
 export function copyWords({ traits }: Pick<Replication, 'traits'>): CopyWords {
   const { leader, leaders, follower } = traits.words;
   const isNoun = leaders !== undefined;
@@ -39,13 +39,13 @@ export function copyWords({ traits }: Pick<Replication, 'traits'>): CopyWords {
   };
 }
 
-/** How far a backup is behind, e.g. `2 rows`, `16 kB, 0.3 s`. Null while unknown. */
+/** Formats how far a backup is behind, e.g. `2 rows`, `16 kB, 0.3 s`. Null while unknown. */
 export function behindWords({ behind, lag }: Sync): string | null {
-  if (lag !== undefined) return lag === null ? null : lagWords(lag);
+  if (lag !== undefined) return lag === null ? null : formatLag(lag);
   return behind === null ? null : `${behind} ${plural(behind, 'row', 'rows')}`;
 }
 
-/** An amount of log, e.g. `200 bytes`, `16 kB`. */
+/** Formats an amount of replication log, e.g. `200 bytes`, `16 kB`. */
 export const logSize = (bytes: number): string =>
   bytes < 1000
     ? `${bytes} ${plural(bytes, 'byte', 'bytes')}`
@@ -53,7 +53,7 @@ export const logSize = (bytes: number): string =>
       ? `${Math.round(bytes / 1000)} kB`
       : diskSize(bytes);
 
-function lagWords({ bytes, seconds }: Lag): string {
+function formatLag({ bytes, seconds }: Lag): string {
   const size = logSize(bytes);
   return seconds === null || bytes === 0 ? size : `${size}, ${seconds.toFixed(seconds < 10 ? 1 : 0)} s`;
 }

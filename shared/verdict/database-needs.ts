@@ -7,43 +7,49 @@ import { impossible, type Need } from './needs.ts';
 import { plural } from '../text/sentences.ts';
 
 /**
- * What a database needs of its own copies, as long as it has a leader or can elect one. `can-write.ts` adds the rest of
- * the lab.
+ * Lists the conditions on a database's own replicas under which it stays writable, given that it has a leader or can
+ * elect one. Each says how many nodes of a set must survive. `can-write.ts` adds the conditions on the rest of the lab.
  */
 export function databaseNeeds(database: DatabaseView, tally: Tally): readonly Need[] {
   const refusal = database.replicas.find(({ node }) => node === tally.leader)?.refusesClients;
   const outage = database.outage?.why ?? (database.traits.forwardsWrites === true ? undefined : refusal);
-  const needs: readonly Need[] = [
-    ...(tally.votes ? (linkedVoteNeeds(database, tally) ?? [plainVoteNeed(database, tally)]) : []),
+  const requirements: readonly Need[] = [
+    ...(tally.votes ? (linkedVoteNeeds(database, tally) ?? [plainQuorumRequirement(database, tally)]) : []),
     ...(outage === undefined ? [] : [{ cause: 'outage', why: outage, ...impossible } as const]),
     ...(tally.votes
-      ? [...electionNeeds(database, tally), ...candidateNeeds(database, tally)]
-      : promotionNeeds(database, tally)),
+      ? [...electionRequirements(database, tally), ...candidateRequirements(database, tally)]
+      : promotionRequirements(database, tally)),
     ...reachNeeds(database, tally),
-    ...predictedNeeds(database, tally),
+    ...predictionRequirements(database, tally),
   ];
-  return needs.map((need) => ({ ...need, database: database.id }));
+  return requirements.map((requirement) => ({ ...requirement, database: database.id }));
 }
 
-/** The votes of a quorum. */
+/** Builds the requirement that enough voters for a quorum survive. */
 export function voteNeed(short: string, { voting, needed, voters }: Pick<Tally, 'voting' | 'needed' | 'voters'>): Need {
   const why = `${short} needs ${needed} of ${voters} ${plural(voters, 'vote', 'votes')}`;
   return { cause: 'no-quorum', why, among: voting, count: needed };
 }
 
-const plainVoteNeed = (database: DatabaseView, tally: Tally): Need => ({
+const plainQuorumRequirement = (database: DatabaseView, tally: Tally): Need => ({
   ...voteNeed(database.short, tally),
   ...(mayRegroup(database, tally) ? { maybe: true } : {}),
 });
 
-/** Any voter can be elected, also one that clients cannot use. */
-function electionNeeds({ replicas, traits, short, outage }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
+/**
+ * Returns the requirements that arise from voters that refuse clients. If any server can serve writes, one that accepts
+ * clients must survive. Otherwise losing the leader is a risk, because such a voter could be elected.
+ */
+function electionRequirements(
+  { replicas, traits, short, outage }: DatabaseView,
+  { voting, leader }: Tally,
+): readonly Need[] {
   const anyServes = traits.leaderless === true || traits.forwardsWrites === true;
   const refusing = replicas.flatMap(({ node, refusesClients: why }) =>
     why === undefined || (node === leader && !anyServes) || !voting.includes(node) ? [] : [{ node, why }],
   );
   if (anyServes && refusing.length > 0) {
-    // The outage gives the reason, which each node would repeat.
+    // The outage already gives the reason, which each node would only repeat.
     if (outage !== undefined) return [];
     const among = voting.filter((node) => !refusing.some((one) => one.node === node));
     return [{ cause: 'outage', why: refusing.map(({ why }) => why).join('; '), among, count: 1 }];
@@ -59,8 +65,8 @@ function electionNeeds({ replicas, traits, short, outage }: DatabaseView, { voti
   }));
 }
 
-/** A voter that is passed over helps to elect a leader, but cannot become one. */
-function candidateNeeds({ replicas, traits, short }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
+/** Requires that a voter survives that can become the leader. One that is `passedOver` votes, but cannot be elected. */
+function candidateRequirements({ replicas, traits, short }: DatabaseView, { voting, leader }: Tally): readonly Need[] {
   const isPassedOver = (name: string) => replicas.some((one) => one.node === name && one.passedOver !== undefined);
   const among = voting.filter((node) => node === leader || !isPassedOver(node));
   if (among.length === voting.length) return [];
@@ -69,46 +75,63 @@ function candidateNeeds({ replicas, traits, short }: DatabaseView, { voting, lea
   ];
 }
 
-function promotionNeeds(database: DatabaseView, { leader }: Tally): readonly Need[] {
+/**
+ * Returns the requirements of a database without votes: enough standbys to confirm synchronous commits, and an
+ * automatic failover if the primary is lost.
+ */
+function promotionRequirements(database: DatabaseView, { leader }: Tally): readonly Need[] {
   if (leader === null) return [];
   const { promotedBy, short, needsFollowers, successorsNeeded: successors = 1 } = database;
-  const words = copyWords(database);
+  const phrases = copyWords(database);
   const when = [leader];
-  const own = database.replicas.find(({ node }) => node === leader);
-  const confirming = (count: number): Need => ({
+  const primary = database.replicas.find(({ node }) => node === leader);
+  const confirmationRequirement = (count: number): Need => ({
     cause: 'unconfirmed',
-    why: `Commits wait for ${words.backups(needsFollowers?.count ?? 0)}`,
-    among: needsFollowers?.among?.filter((node) => !isCutFrom(own, node)) ?? inSync(database).map(({ node }) => node),
+    why: `Commits wait for ${phrases.backups(needsFollowers?.count ?? 0)}`,
+    among:
+      needsFollowers?.among?.filter((node) => !isCutFrom(primary, node)) ?? inSync(database).map(({ node }) => node),
     count,
   });
   const count = needsFollowers?.count ?? 0;
-  const commits = count === 0 ? [] : [confirming(count)];
+  const commits = count === 0 ? [] : [confirmationRequirement(count)];
   if (promotedBy === undefined)
-    return [{ cause: 'by-hand', why: `${words.areActive(when)} · promotion by hand`, ...impossible, when }, ...commits];
+    return [
+      { cause: 'by-hand', why: `${phrases.areActive(when)} · promotion by hand`, ...impossible, when },
+      ...commits,
+    ];
   return [
     {
       cause: 'no-successor',
       why:
         successors > 1
-          ? `${promotedBy} needs ${words.backups(successors)} of ${short} to promote one`
-          : `No ${words.backup} of ${short} can take over`,
+          ? `${promotedBy} needs ${phrases.backups(successors)} of ${short} to promote one`
+          : `No ${phrases.backup} of ${short} can take over`,
       among: followers(database),
       count: successors,
       when,
     },
-    ...blindChoiceNeeds(database, leader),
-    // The one that is promoted no longer confirms.
-    ...(count === 0 ? [] : [...commits, { ...confirming(count + 1), when }]),
+    ...unfitSuccessorRequirements(database, leader),
+    // After a failover, the promoted standby no longer confirms commits, so one more is needed.
+    ...(count === 0 ? [] : [...commits, { ...confirmationRequirement(count + 1), when }]),
   ];
 }
 
-/** Where the manager has not said which copy it would promote, it can be any, and it may prefer one that is unfit. */
-function blindChoiceNeeds(database: DatabaseView, leader: string): readonly Need[] {
+/**
+ * Returns a risk for each unfit replica that the failover manager could promote. Once its predicted successors are
+ * lost, too, it may choose any replica.
+ */
+function unfitSuccessorRequirements(database: DatabaseView, leader: string): readonly Need[] {
   const when = [leader];
-  for (let next = successorOf(database, when); next !== undefined; next = successorOf(database, when)) when.push(next);
+  for (
+    let next = findPredictedSuccessor(database, when);
+    next !== undefined;
+    next = findPredictedSuccessor(database, when)
+  )
+    when.push(next);
   return promotable(database).flatMap((replica): readonly Need[] => {
     const why = when.includes(replica.node) ? null : whyUnfit(replica, database);
-    // A manager that checks the replication still does not try to log in as a client.
+    // A manager that checks replication skips a replica that is out of sync, but does not notice one that refuses
+    // clients.
     const isNoticed = database.promotesInSync === true && !inSync(database).includes(replica);
     if (why === null || isNoticed) return [];
     const sentence = `${database.promotedBy} could promote ${replica.node}, but ${why}`;
@@ -116,8 +139,8 @@ function blindChoiceNeeds(database: DatabaseView, leader: string): readonly Need
   });
 }
 
-/** The node that the manager says it would promote without exactly these. */
-function successorOf({ predictions = [] }: DatabaseView, lost: readonly string[]): string | undefined {
+/** Returns the node that the manager predicts it would promote if exactly these nodes were lost. */
+function findPredictedSuccessor({ predictions = [] }: DatabaseView, lost: readonly string[]): string | undefined {
   const { active } =
     predictions.find(({ without }) => without.length === lost.length && lost.every((node) => without.includes(node))) ??
     {};
@@ -125,9 +148,10 @@ function successorOf({ predictions = [] }: DatabaseView, lost: readonly string[]
 }
 
 /**
- * A prediction can only take a promise away: the manager does not know whether the copy of its choice has all writes.
+ * Turns the manager's own failover predictions into requirements. They can only lower the margin, never raise it,
+ * because the manager does not know whether the replica that it chooses has all writes.
  */
-function predictedNeeds(database: DatabaseView, { leader }: Tally): readonly Need[] {
+function predictionRequirements(database: DatabaseView, { leader }: Tally): readonly Need[] {
   return (database.predictions ?? []).flatMap(({ without: when, fails, active }): readonly Need[] => {
     if (fails !== undefined) return [{ cause: 'predicted', why: fails, ...impossible, when }];
     if (active === undefined || active === leader || when.includes(active)) return [];

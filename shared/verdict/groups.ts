@@ -1,11 +1,17 @@
-/** The voters that one of them could lead. */
+/**
+ * A potential leader (`centre`) and the voters that it reaches directly. With cut links, a quorum must lie within one
+ * such group.
+ */
 export interface Group {
   readonly centre: string;
-  /** With the centre. */
+  /** The group's voters, including the centre. */
   readonly nodes: readonly string[];
 }
 
-/** The nodes of the largest group without the lost ones. A group whose centre is lost has none. */
+/**
+ * Returns the surviving nodes of the group that is largest after the `lost` nodes fail. A group whose centre is lost
+ * does not count.
+ */
 export function largestLeft(groups: readonly Group[], lost: readonly string[]): readonly string[] {
   return groups
     .filter(({ centre }) => !lost.includes(centre))
@@ -13,39 +19,45 @@ export function largestLeft(groups: readonly Group[], lost: readonly string[]): 
     .reduce<readonly string[]>((best, nodes) => (nodes.length > best.length ? nodes : best), []);
 }
 
-/** How many members of groups the search looks at, which takes a few milliseconds. Nine voters never need that many. */
-const effort = 500_000;
+/** The search's budget, in group members visited, which takes a few milliseconds. Nine voters never exhaust it. */
+const searchBudget = 500_000;
 
 /**
- * The size of the smallest set of nodes without which no group has `count` left. No method is fast for all groups, so
- * with dozens of voters and many cut links the search may give up. The number is then too small, never too large.
+ * Returns the smallest number of node failures after which no group has both its centre and `count` nodes left. The
+ * search is exponential, so with dozens of voters and many cut links it may give up. The result is then too small,
+ * never too large.
  */
-export function fewestToBreak(all: readonly Group[], count: number): number {
-  const size = all.reduce((sum, { nodes }) => sum + nodes.length, 0);
+export function fewestToBreak(groups: readonly Group[], count: number): number {
+  const totalMembers = groups.reduce((sum, { nodes }) => sum + nodes.length, 0);
   const lost = new Set<string>();
   let spent = 0;
 
-  /** @param kept nodes whose loss an earlier branch has tried */
-  const canBreak = (more: number, kept: readonly string[]): boolean => {
-    const alive = all
+  /**
+   * Whether at most `failuresLeft` further failures can break every group.
+   * @param spared nodes whose loss an earlier branch has already tried
+   */
+  const canBreak = (failuresLeft: number, spared: readonly string[]): boolean => {
+    const alive = groups
       .filter(({ centre }) => !lost.has(centre))
       .map(({ centre, nodes }) => ({ centre, nodes: nodes.filter((node) => !lost.has(node)) }))
       .filter(({ nodes }) => nodes.length >= count);
-    const tooLarge = alive.filter(({ nodes }) => nodes.length - more >= count);
-    if (tooLarge.length > more || tooLarge.some(({ centre }) => kept.includes(centre))) return false;
+    // These groups have too many nodes to spare, so only the loss of their centre can break them.
+    const tooLarge = alive.filter(({ nodes }) => nodes.length - failuresLeft >= count);
+    if (tooLarge.length > failuresLeft || tooLarge.some(({ centre }) => spared.includes(centre))) return false;
     const next = tooLarge[0] ?? alive[0];
-    if (next === undefined || spent > effort) return true;
+    if (next === undefined || spent > searchBudget) return true;
     const others = tooLarge.length > 0 ? [] : next.nodes.filter((node) => node !== next.centre);
-    const choices = [next.centre, ...others].filter((node) => !kept.includes(node));
-    return choices.some((node, at) => {
-      spent += size;
+    const choices = [next.centre, ...others].filter((node) => !spared.includes(node));
+    return choices.some((node, index) => {
+      spent += totalMembers;
       lost.add(node);
-      const breaks = canBreak(more - 1, [...kept, ...choices.slice(0, at)]);
+      const breaks = canBreak(failuresLeft - 1, [...spared, ...choices.slice(0, index)]);
       lost.delete(node);
       return breaks;
     });
   };
 
+  // Iterative deepening.
   let fewest = 0;
   while (!canBreak(fewest, [])) fewest++;
   return fewest;

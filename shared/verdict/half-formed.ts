@@ -2,33 +2,35 @@ import { listed, plural } from '../text/sentences.ts';
 import { isSound, type StripCell } from './strip-cell.ts';
 import type { Judged, Verdict } from './judged.ts';
 
-const plain = (cells: readonly StripCell[]) => cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
+const withoutBackground = (cells: readonly StripCell[]) =>
+  cells.map((cell): StripCell => ({ ...cell, ground: 'none' }));
 
 /**
- * Adds to a verdict what the votes do not show. An interrupted deploy needs attention. A cluster that the user is still
- * forming does not, although it cannot lose a node yet.
+ * Adjusts a verdict for a lab that is not fully formed, which the votes do not show. An interrupted deploy gets a
+ * warning colour. A cluster that the user is still forming by hand does not, although it cannot lose a node yet.
  */
 export function withState({ state, nodes, warnings = [] }: Judged, verdict: Verdict): Verdict {
-  const outside = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
-  const some = outside.length > 3 ? `${outside.length} nodes` : listed(outside);
-  const note = outside.length === 0 ? '' : `${some} ${plural(outside.length, 'is not a member', 'are not members')}`;
+  const nonMembers = nodes.filter((node) => node.outside === true && node.state === 'running').map(({ name }) => name);
+  const subject = nonMembers.length > 3 ? `${nonMembers.length} nodes` : listed(nonMembers);
+  const note =
+    nonMembers.length === 0 ? '' : `${subject} ${plural(nonMembers.length, 'is not a member', 'are not members')}`;
   const detail = verdict.detail || note;
   if (state === 'incomplete' && verdict.mark !== 'danger') {
     const isUnfinished =
-      outside.length === nodes.filter(({ auxiliary }) => auxiliary === undefined).length ||
+      nonMembers.length === nodes.filter(({ auxiliary }) => auxiliary === undefined).length ||
       nodes.some((node) => node.state === 'created') ||
       warnings.some(({ remedies = [] }) => remedies.some((remedy) => remedy.do === 'finish'));
     if (isUnfinished) return { ...verdict, detail: detail || 'The lab is incomplete', mark: 'warn', ground: 'warn' };
   }
-  const isGrowing = state === 'complete' && outside.length > 0 && verdict.cells.every(isSound);
+  const isGrowing = state === 'complete' && nonMembers.length > 0 && verdict.cells.every(isSound);
   if (!isGrowing || (verdict.ground !== 'warn' && verdict.mark !== 'ok')) return { ...verdict, detail };
   const mark = verdict.mark === 'warn' ? 'todo' : verdict.mark;
-  return { ...verdict, detail: `${note} yet`, mark, ground: 'none', cells: plain(verdict.cells) };
+  return { ...verdict, detail: `${note} yet`, mark, ground: 'none', cells: withoutBackground(verdict.cells) };
 }
 
 /**
- * Whether a verdict during a deploy is about a real problem. While servers join, they already count before they vote,
- * and there are elections: neither needs attention unless a node is broken.
+ * Whether a lab that is being deployed has a real fault: a node that is down, or a server that cannot write. Elections,
+ * and joining servers that count before they vote, are normal during a deploy.
  */
 export function isBroken({ nodes, databases }: Judged): boolean {
   return (
@@ -37,7 +39,7 @@ export function isBroken({ nodes, databases }: Judged): boolean {
   );
 }
 
-/** The verdict while a deploy is forming the cluster. @param step e.g. `Step 3 of 11` */
+/** Builds the verdict that is shown while a deploy is forming the cluster. @param step e.g. `Step 3 of 11` */
 export function starting(text: string, step: string, cells: readonly StripCell[]): Verdict {
   return {
     text,
@@ -47,6 +49,6 @@ export function starting(text: string, step: string, cells: readonly StripCell[]
     expendable: [],
     margin: 0,
     healthy: false,
-    cells: plain(cells),
+    cells: withoutBackground(cells),
   };
 }

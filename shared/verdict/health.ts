@@ -5,10 +5,10 @@ import { obstaclesOf, type Obstacle } from './needs.ts';
 import { cellOf, isSound, type StripCell } from './strip-cell.ts';
 
 /**
- * Warnings about how a lab was built, about nodes that are not part of the cluster, and about what the nodes or the
- * headline show anyway.
+ * Informational warnings, which do not make a lab unhealthy: those about how it was built, about nodes that are not
+ * part of the cluster, and about what the nodes or the headline show anyway.
  */
-const hints: readonly WarningCode[] = [
+const hintCodes: readonly WarningCode[] = [
   'database/even-voters',
   'database/one-domain',
   'lab/at-risk',
@@ -19,10 +19,12 @@ const hints: readonly WarningCode[] = [
   'status/ignored',
 ];
 
-/** Whether a warning adds no fault to what the lab's nodes and databases say. */
-export const isHint = ({ code }: { readonly code: WarningCode }): boolean => hints.includes(code);
+/** Whether a warning is only informational, and reports no additional fault. */
+export const isHint = ({ code }: { readonly code: WarningCode }): boolean => hintCodes.includes(code);
 
-/** What the first warning about something broken says, without a full stop. Null if there is none. */
+/**
+ * Returns the first sentence of the first warning that reports a fault, without its full stop. Null if there is none.
+ */
 export function faultOf({ warnings = [] }: Judged): string | null {
   return (
     warnings
@@ -32,19 +34,19 @@ export function faultOf({ warnings = [] }: Judged): string | null {
   );
 }
 
-/** The same for the warnings about links with this code. Empty if there is none. */
-export const linkFaultOf = (lab: Judged, wanted: WarningCode): string =>
-  faultOf({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === wanted) }) ?? '';
+/** Like {@link describeFirstFault}, but only for the link warnings with this code. Empty if there is none. */
+export const linkFaultOf = (lab: Judged, linkCode: WarningCode): string =>
+  faultOf({ ...lab, warnings: (lab.warnings ?? []).filter(({ code }) => code === linkCode) }) ?? '';
 
-const unfinished = {
+const unfinishedReasons = {
   forming: 'a run is changing the lab',
   incomplete: 'the lab is incomplete',
   unknown: 'its members are not known',
 } as const;
 
 /**
- * The first thing that keeps a lab from being healthy, without a full stop. Null if there is none. A healthy lab can be
- * too small to lose a node.
+ * Returns the first reason why a lab is not healthy, without a full stop, or null if it is healthy. A healthy lab can
+ * still be too small to lose a node.
  */
 export function whyUnhealthy(
   lab: Judged,
@@ -56,10 +58,10 @@ export function whyUnhealthy(
   const down = lab.nodes.find(({ state, cut }) => state !== 'running' || cut === true);
   if (down !== undefined) return `${down.name} is ${down.state === 'running' ? 'disconnected' : down.state}`;
   if (obstacles[0] !== undefined) return obstacles[0].why;
-  if (lab.state !== 'complete') return unfinished[lab.state];
-  const weak = cells.find((cell) => !isSound(cell));
-  if (weak !== undefined) return weak.quorum.impaired[0] ?? `${weak.short}: ${weak.words}`;
-  const silent = lab.nodes.find(({ answers, outside }) => answers?.answers === false && outside !== true);
-  if (silent !== undefined) return `${silent.name} does not respond`;
+  if (lab.state !== 'complete') return unfinishedReasons[lab.state];
+  const degraded = cells.find((cell) => !isSound(cell));
+  if (degraded !== undefined) return degraded.quorum.impaired[0] ?? `${degraded.short}: ${degraded.words}`;
+  const unresponsive = lab.nodes.find(({ answers, outside }) => answers?.answers === false && outside !== true);
+  if (unresponsive !== undefined) return `${unresponsive.name} does not respond`;
   return faultOf(lab) ?? (lab.unsettled === true ? 'some checks have not ended' : null);
 }

@@ -5,7 +5,7 @@ import type { Warning } from '../model/warning.ts';
 import type { Ground, StripCell } from './strip-cell.ts';
 
 /**
- * The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
+ * The status icon in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
  * `stopped`: a square.
  */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
@@ -14,14 +14,17 @@ export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 export interface Verdict {
   /** E.g. `Can lose any 1 node`. */
   readonly text: string;
-  /** The same in the middle of a sentence, if it is about the nodes that can be lost, e.g. `can lose any 1 node`. */
+  /**
+   * The text as a clause for the middle of a sentence, e.g. `can lose any 1 node`. Only set if it is about which nodes
+   * can be lost.
+   */
   readonly clause?: string;
   /** The second line. Can be empty. */
   readonly detail: string;
   readonly mark: Mark;
   readonly ground: Ground;
   readonly cells: readonly StripCell[];
-  /** The running members without which clients could still write, each taken alone. */
+  /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
   /** How many members can fail at once, whichever they are. */
   readonly margin: number;

@@ -3,7 +3,7 @@ import type { NetworkView } from '../model/lab-network.ts';
 import type { NodeState } from '../model/node.ts';
 import type { LabLink } from '../model/link.ts';
 
-/** The parts of a `LabView` that say who reaches whom. */
+/** The parts of a `LabView` that determine which nodes can reach each other. */
 export interface LinkedLab {
   readonly nodes: readonly {
     readonly name: string;
@@ -15,23 +15,27 @@ export interface LinkedLab {
   readonly networks: readonly Pick<NetworkView, 'name' | 'role' | 'links'>[];
 }
 
-/** How a connection between two nodes fares. */
+/** The effect of link faults on a connection between two nodes. */
 export interface Connection {
-  /** Milliseconds that the faults add, on average. */
+  /** Milliseconds that the faults add to a round trip, on average. */
   readonly roundTrip: number;
-  /** Percent, in the worse direction. 100 if it is cut. */
+  /** Packet loss in percent, in the worse direction. 100 if the link is cut. */
   readonly loss: number;
 }
 
 /** Milliseconds that a percent of loss adds to a request, through the retransmissions of TCP. */
-const perPercent = 30;
+const delayPerLossPercentMs = 30;
 /** Kilobits of a large request, e.g. a login with certificates. */
-const request = 64;
+const largeRequestKbit = 64;
 
-const waitOf = ({ delayMs, jitterMs = 0, loss, rateKbit = Infinity }: LabLink): number =>
-  loss === 100 ? 0 : 2 * (delayMs + jitterMs) + loss * perPercent + (1000 * request) / rateKbit;
+/** Estimates the delay that a link's fault adds to a request and its response. 0 for a cut link. */
+const estimateDelayMs = ({ delayMs, jitterMs = 0, loss, rateKbit = Infinity }: LabLink): number =>
+  loss === 100 ? 0 : 2 * (delayMs + jitterMs) + loss * delayPerLossPercentMs + (1000 * largeRequestKbit) / rateKbit;
 
-/** The faults of a lab's links. A partition of 50 nodes has more than a thousand, so they are indexed. */
+/**
+ * An index of a lab's link faults by sender and receiver, which answers whether two nodes are cut off or slow. A
+ * partition of 50 nodes has more than a thousand faults.
+ */
 export class KnownLinks {
   readonly all: readonly LabLink[];
   /** The role of the network that databases use. */
@@ -42,22 +46,25 @@ export class KnownLinks {
 
   constructor(readonly lab: LinkedLab) {
     this.all = labLinks(lab);
-    const first = lab.nodes[0]?.addresses[0]?.network;
-    this.mainNetwork = (lab.networks.find(({ name }) => name === first) ?? lab.networks[0])?.role;
-    this.slowest = this.all.reduce((most, link) => Math.max(most, waitOf(link)), 0);
+    const firstNetwork = lab.nodes[0]?.addresses[0]?.network;
+    this.mainNetwork = (lab.networks.find(({ name }) => name === firstNetwork) ?? lab.networks[0])?.role;
+    this.slowest = this.all.reduce((most, link) => Math.max(most, estimateDelayMs(link)), 0);
     for (const link of this.all) {
-      const own = this.#bySender.get(link.from) ?? new Map<string, LabLink[]>();
-      this.#bySender.set(link.from, own.set(link.to, [...(own.get(link.to) ?? []), link]));
+      const byReceiver = this.#bySender.get(link.from) ?? new Map<string, LabLink[]>();
+      this.#bySender.set(link.from, byReceiver.set(link.to, [...(byReceiver.get(link.to) ?? []), link]));
     }
   }
 
-  /** @param traffic without a network, that of the databases */
+  /**
+   * Returns the combined effect of the faults in both directions.
+   * @param traffic the port and network; by default the network of the databases
+   */
   between(a: string, b: string, traffic: Traffic = {}): Connection {
     const [there, back] = [this.#quality(a, b, traffic), this.#quality(b, a, traffic)];
     return { roundTrip: there.delayMs + back.delayMs, loss: Math.max(there.loss, back.loss) };
   }
 
-  /** Whether no connection is possible. That needs both directions. */
+  /** Whether no connection is possible, which is so if either direction is cut. */
   isCut(a: string, b: string, traffic: Traffic = {}): boolean {
     return this.between(a, b, traffic).loss === 100;
   }
@@ -73,5 +80,5 @@ export class KnownLinks {
   }
 }
 
-/** A lab without faults of links. */
+/** The index for a lab without link faults. */
 export const noLinks = new KnownLinks({ nodes: [], networks: [] });

@@ -7,20 +7,24 @@ import { listed, plural } from '../text/sentences.ts';
  * fail.
  */
 export interface Leftover {
-  /** Short, as printed. */
+  /** The server's id in the short form that the product prints. */
   readonly id: string;
   readonly address: string;
   /** The node with a new server at the same address; null if the address belongs to no node of the lab. */
   readonly node: string | null;
 }
 
-/** Only the list of the leader counts. So this is empty without a leader, and without `Traits.listsVoters`. */
+/**
+ * Lists the stale members of a database. Only the leader's member list is trusted, so this is empty without a leader,
+ * and without `Traits.listsVoters`.
+ */
 export function leftoversOf(database: DatabaseView): readonly Leftover[] {
   if (database.traits.listsVoters !== true) return [];
   const { leader } = quorumOf(database);
   const { replicas } = database;
   const servers = replicas.find(({ node }) => node === leader)?.servers ?? [];
   const responding = replicas.filter(({ answers }) => answers);
+  // A listed server that does not respond is stale if its address is no node's, or its node runs another listed server.
   return servers
     .filter(({ id }) => !responding.some(({ serverId }) => serverId === id))
     .filter(({ node }) => {
@@ -30,8 +34,8 @@ export function leftoversOf(database: DatabaseView): readonly Leftover[] {
 }
 
 /**
- * A sentence for each leftover, without full stops, e.g. `OVN NB and OVN SB still count an earlier server of node-2`.
- * Empty if there are none.
+ * Returns a sentence for each stale member, without full stops, e.g.
+ * `OVN NB and OVN SB still count an earlier server of node-2`. Empty if there are none.
  */
 export function leftoverWords(databases: readonly DatabaseView[]): string {
   const countedBy = new Map<string, string[]>();
@@ -45,7 +49,7 @@ export function leftoverWords(databases: readonly DatabaseView[]): string {
     .join('; ');
 }
 
-/** E.g. `an earlier server of node-2`. */
+/** Names a stale member, e.g. `an earlier server of node-2`. */
 export function leftoverName({ address, node }: Leftover): string {
   const host = /^\w+:\[?(.+?)\]?:\d+$/.exec(address)?.[1] ?? address;
   return node === null ? `a removed server at ${host}` : `an earlier server of ${node}`;

@@ -15,35 +15,37 @@ import { listed } from '../text/sentences.ts';
 import { verdictOf } from './verdict.ts';
 import { without } from '../without.ts';
 
-/** Stands for the names of the databases, so that a sentence is said once for all that it applies to. */
-const subject = '{databases}';
+/** A placeholder for the names of the databases, so that a sentence that applies to several appears only once. */
+const namesPlaceholder = '{databases}';
 
 /**
- * What happens if these links are set, in sentences without a full stop: who goes on writing, which side has the
- * majority, whether a split can follow, and what the lab can lose then. Never empty. It changes nothing.
- * @param wanted a link without a network applies to all
- * @param how a `partition` replaces the earlier cuts
+ * Predicts the effect of link faults without applying them, in sentences without a full stop: who can still write,
+ * which side has the majority, whether split brain can follow, and what the lab can lose afterwards. Never empty.
+ * @param requestedLinks a link without a network applies to all networks
+ * @param mode a `partition` replaces the earlier cuts
  */
 export function linkForecast(
   view: LabView,
-  wanted: readonly LinkInput[],
-  how: 'link' | 'partition' = 'link',
+  requestedLinks: readonly LinkInput[],
+  mode: 'link' | 'partition' = 'link',
 ): readonly string[] {
   if (view.databases.every((one) => tallyOf(one).state === 'unknown'))
     return ['The state of the databases is not known, so there is no forecast'];
-  const added = wanted.flatMap((link) =>
+  const added = requestedLinks.flatMap((link) =>
     view.networks
       .filter(({ role }) => (link.network ?? role) === role)
       .map(({ role }) => ({ ...link, network: role }) as LabLink),
   );
-  const linked = viewWithLinks(view, (how === 'link' ? withLinks : withPartition)(labLinks(view), added));
+  const linked = viewWithLinks(view, (mode === 'link' ? withLinks : withPartition)(labLinks(view), added));
   const links = new KnownLinks(linked);
-  const after = { ...linked, databases: view.databases.map((one) => markLinks(unmarked(one), links)) };
-  const said = new Map<string, string[]>();
+  const after = { ...linked, databases: view.databases.map((one) => markLinks(clearLinkEffects(one), links)) };
+  const databasesBySentence = new Map<string, string[]>();
   for (const database of after.databases)
-    for (const sentence of outcomeOf(database, after, links))
-      said.set(sentence, [...(said.get(sentence) ?? []), database.short]);
-  const sentences = [...said].map(([sentence, shorts]) => sentence.replace(subject, listed(shorts)));
+    for (const sentence of forecastDatabase(database, after, links))
+      databasesBySentence.set(sentence, [...(databasesBySentence.get(sentence) ?? []), database.short]);
+  const sentences = [...databasesBySentence].map(([sentence, shorts]) =>
+    sentence.replace(namesPlaceholder, listed(shorts)),
+  );
   const margin = canWrite(after, []).can ? verdictOf({ ...after, warnings: [] }, 0).clause : undefined;
   return [
     ...(sentences.length === 0 ? ['The databases are not affected'] : sentences),
@@ -51,8 +53,11 @@ export function linkForecast(
   ];
 }
 
-/** Without the marks of the present links, and without what its servers report because of them. */
-function unmarked(database: DatabaseView): DatabaseView {
+/**
+ * Returns a database without the effects of the present link faults: the marks of `markLinks`, and what its servers
+ * report because of the cuts.
+ */
+function clearLinkEffects(database: DatabaseView): DatabaseView {
   const replicas = database.replicas.map((marked): Replica => {
     const replica = without(marked, 'cutFrom', 'farFrom', 'reachedBy');
     if (marked.cutFrom === undefined) return replica;
@@ -68,69 +73,86 @@ function unmarked(database: DatabaseView): DatabaseView {
   return { ...(hasCuts ? without(database, 'outage', 'predictions') : database), replicas };
 }
 
-function outcomeOf(database: DatabaseView, lab: LabView, links: KnownLinks): readonly string[] {
+/** Predicts the effect on one database: of the cuts, on its clients, and of slow links. */
+function forecastDatabase(database: DatabaseView, lab: LabView, links: KnownLinks): readonly string[] {
   const { state, leader } = tallyOf(database);
   if (state === 'unknown') return [];
   const hasCuts = database.replicas.some(({ cutFrom }) => cutFrom !== undefined);
-  const cuts = !hasCuts ? [] : hasVotes(database) ? voteOutcome(database) : copyOutcome(database, lab);
-  const own = database.replicas.find(({ node }) => node === leader);
-  // The sentence about a cut already names its sides.
-  const isHidden = own?.reachedBy !== undefined && own.cutFrom === undefined && database.traits.forwardsWrites !== true;
-  const clients = isHidden ? [`${reachWords(database, own)}, so other clients cannot write to ${subject}`] : [];
-  return [...cuts, ...clients, ...slowOutcome(database, links)];
+  const cuts = !hasCuts ? [] : hasVotes(database) ? forecastQuorum(database) : forecastReplication(database, lab);
+  const leaderReplica = database.replicas.find(({ node }) => node === leader);
+  // If the leader is cut from its peers, the sentence about that cut already names the sides.
+  const isUnreachableForClients =
+    leaderReplica?.reachedBy !== undefined &&
+    leaderReplica.cutFrom === undefined &&
+    database.traits.forwardsWrites !== true;
+  const clients = isUnreachableForClients
+    ? [`${reachWords(database, leaderReplica)}, so other clients cannot write to ${namesPlaceholder}`]
+    : [];
+  return [...cuts, ...clients, ...forecastSlowLinks(database, links)];
 }
 
-function voteOutcome(database: DatabaseView): readonly string[] {
+/** Predicts the effect of cuts on a quorum-based database. */
+function forecastQuorum(database: DatabaseView): readonly string[] {
   const { state, voting, voters, needed, leader, members } = tallyOf(database);
   const { manager } = database.traits;
   if (state === 'lost') {
     const effect = database.withoutQuorum === undefined ? ', so writes stop' : '';
-    return [`No side has the ${needed} of ${voters} votes for ${subject}${effect}`];
+    return [`No side has the ${needed} of ${voters} votes for ${namesPlaceholder}${effect}`];
   }
-  const out = database.replicas.filter(
+  const excludedVoters = database.replicas.filter(
     ({ node, answers }) => answers && members.includes(node) && !voting.includes(node),
   );
   if (mayRegroup(database, tallyOf(database)))
-    return [`${subject} needs all links within its group, and chooses ${voting.length} of ${voters} members for it`];
-  const side = `${someNodes(voting)} keep the quorum of ${subject} (${voting.length} of ${voters})`;
+    return [
+      `${namesPlaceholder} needs all links within its group, and chooses ${voting.length} of ${voters} members for it`,
+    ];
+  const side = `${someNodes(voting)} keep the quorum of ${namesPlaceholder} (${voting.length} of ${voters})`;
   if (manager !== undefined) return [side];
-  const rest = out.length === 0 ? [] : [`Writes fail on ${someNodes(out.map(({ node }) => node))}`];
-  return [`${side}, and ${leader === null ? 'elect a new leader' : 'writes go on without an election'}`, ...rest];
+  const failingSide =
+    excludedVoters.length === 0 ? [] : [`Writes fail on ${someNodes(excludedVoters.map(({ node }) => node))}`];
+  return [
+    `${side}, and ${leader === null ? 'elect a new leader' : 'writes go on without an election'}`,
+    ...failingSide,
+  ];
 }
 
-function copyOutcome(database: DatabaseView, lab: LabView): readonly string[] {
+/** Predicts the effect of cuts on a primary/standby database. */
+function forecastReplication(database: DatabaseView, lab: LabView): readonly string[] {
   const { state, leader } = tallyOf(database);
-  const own = database.replicas.find(({ node }) => node === leader);
-  if (state !== 'quorum' || own === undefined) return [];
-  const words = copyWords(database);
-  const far = database.replicas.filter(
+  const primary = database.replicas.find(({ node }) => node === leader);
+  if (state !== 'quorum' || primary === undefined) return [];
+  const phrases = copyWords(database);
+  const cutOffStandbys = database.replicas.filter(
     (one) => one.kind === 'standby' && one.answers && !inSync(database).includes(one),
   );
-  const names = far.map(({ node }) => node);
-  const managed = managerOutcome(database, lab, own.node);
+  const names = cutOffStandbys.map(({ node }) => node);
+  const managed = forecastManager(database, lab, primary.node);
   if (managed !== null) return managed;
-  // With an entry, the clients on its own node go through that, too.
-  if (own.reachedBy?.length === 0 && lab.nodes.some(({ entry }) => entry === true))
-    return [`Clients no longer reach ${words.theActive}, ${own.node}, so writes to ${subject} stop`];
-  if (far.length === 0) return [`Replication of ${subject} goes on`];
+  // With an entry node (load balancer), even the clients on the primary's own node connect through it.
+  if (primary.reachedBy?.length === 0 && lab.nodes.some(({ entry }) => entry === true))
+    return [`Clients no longer reach ${phrases.theActive}, ${primary.node}, so writes to ${namesPlaceholder} stop`];
+  if (cutOffStandbys.length === 0) return [`Replication of ${namesPlaceholder} goes on`];
   const { count = 0, among = followers(database) } = database.needsFollowers ?? {};
-  const waits = among.filter((node) => !names.includes(node) && own.cutFrom?.includes(node) !== true).length < count;
-  const clients = own.reachedBy?.length === 0 ? ', but only from its own clients' : '';
+  const commitsBlock =
+    among.filter((node) => !names.includes(node) && primary.cutFrom?.includes(node) !== true).length < count;
+  const clients = primary.reachedBy?.length === 0 ? ', but only from its own clients' : '';
   return [
-    waits
-      ? `Commits to ${subject} on ${own.node} wait, because too few ${words.backup}s confirm them`
-      : `${own.node} goes on taking writes to ${subject}${clients}`,
+    commitsBlock
+      ? `Commits to ${namesPlaceholder} on ${primary.node} wait, because too few ${phrases.backup}s confirm them`
+      : `${primary.node} goes on taking writes to ${namesPlaceholder}${clients}`,
     `${someNodes(names)} ${names.length === 1 ? 'gets' : 'get'} no more writes`,
     ...(database.promotedBy === undefined
       ? [
-          `Promoting ${someNodes(names, 'or')} can cause split brain${waits ? '' : `, and loses what ${own.node} acknowledges meanwhile`}`,
+          `Promoting ${someNodes(names, 'or')} can cause split brain${commitsBlock ? '' : `, and loses what ${primary.node} acknowledges meanwhile`}`,
         ]
       : []),
   ];
 }
 
-/** What a manager does with the active copy. Null if it leaves it where it is. */
-function managerOutcome(database: DatabaseView, lab: LabView, active: string): readonly string[] | null {
+/**
+ * Predicts what the failover manager does with the active replica. Null if it leaves it active and promotes no other.
+ */
+function forecastManager(database: DatabaseView, lab: LabView, active: string): readonly string[] | null {
   const { promotedBy, predictions = [] } = database;
   const group = lab.databases.find(({ traits }) => traits.manager !== undefined);
   if (promotedBy === undefined || group === undefined) return null;
@@ -138,34 +160,36 @@ function managerOutcome(database: DatabaseView, lab: LabView, active: string): r
   const cutFrom = group.replicas.find(({ node }) => node === active)?.cutFrom;
   if (cutFrom === undefined || state === 'unknown') return null;
   const { withoutQuorum } = group;
-  const split = `${active} stays active, and ${promotedBy} promotes another copy of ${subject} beyond the cut: split brain`;
+  const split = `${active} stays active, and ${promotedBy} promotes another copy of ${namesPlaceholder} beyond the cut: split brain`;
   if (withoutQuorum === 'continues') return [split];
-  if (state === 'lost') return withoutQuorum === undefined ? [`${promotedBy} stops ${subject} on all nodes`] : null;
+  if (state === 'lost')
+    return withoutQuorum === undefined ? [`${promotedBy} stops ${namesPlaceholder} on all nodes`] : null;
   if (mayRegroup(group, tallyOf(group)))
-    return [`If ${active} is left out, ${promotedBy} promotes another copy of ${subject}`];
+    return [`If ${active} is left out, ${promotedBy} promotes another copy of ${namesPlaceholder}`];
   if (voting.includes(active)) return null;
   const fails = predictions.find((one) => one.without.join() === active)?.fails;
   if (fails !== undefined) return [`${active} is left out. ${fails}`];
   if (withoutQuorum === 'freezes') return [split];
   return [
-    `${promotedBy} stops ${subject} on ${active}, and promotes ${someNodes(voting, 'or')}`,
+    `${promotedBy} stops ${namesPlaceholder} on ${active}, and promotes ${someNodes(voting, 'or')}`,
     `What ${active} acknowledges until then is lost`,
   ];
 }
 
-function slowOutcome(database: DatabaseView, links: KnownLinks): readonly string[] {
-  const copies = database.replicas.filter(({ kind }) => kind !== 'none');
-  const ways = copies.flatMap((server) =>
-    copies.flatMap(({ node }) =>
+/** Predicts the effect of delayed or lossy links. */
+function forecastSlowLinks(database: DatabaseView, links: KnownLinks): readonly string[] {
+  const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none');
+  const routes = dataReplicas.flatMap((server) =>
+    dataReplicas.flatMap(({ node }) =>
       [peerTraffic(database, server), clientTraffic(database, links)].map((traffic) => ({ node, server, traffic })),
     ),
   );
-  const isSlow = ways.some(({ node, server, traffic }) => links.isSlow(node, server.node, traffic));
+  const isSlow = routes.some(({ node, server, traffic }) => links.isSlow(node, server.node, traffic));
   if (!isSlow) return [];
-  const isUnsafe = database.traits.manager !== undefined || copies.some(({ farFrom }) => farFrom !== undefined);
+  const isUnsafe = database.traits.manager !== undefined || dataReplicas.some(({ farFrom }) => farFrom !== undefined);
   return [
     isUnsafe
-      ? `The voters of ${subject} may lose each other over these links`
-      : `Requests to ${subject} can take longer, and so can replication`,
+      ? `The voters of ${namesPlaceholder} may lose each other over these links`
+      : `Requests to ${namesPlaceholder} can take longer, and so can replication`,
   ];
 }

@@ -6,60 +6,65 @@ import type { Tally } from '../model/quorum.ts';
 import type { Need, Obstacle } from './needs.ts';
 import { listed, plural } from '../text/sentences.ts';
 
-/** The voters that work, also those that only a cut link keeps from the leader: they can vote for the next one. */
-function ableVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
+/**
+ * Lists the working voters, including those that only a cut link keeps from the leader: they can still vote for the
+ * next one.
+ */
+function listWorkingVoters({ replicas }: DatabaseView, { members, voting, leader }: Tally): readonly Replica[] {
   const works = ({ node, answers, votes, cut, impaired }: Replica) =>
     members.includes(node) && answers && votes === true && cut !== true && impaired === undefined;
   const isKeptOut = (one: Replica) => (leader === null ? one.cutFrom !== undefined : isCutFrom(one, leader));
   return replicas.filter((one) => voting.includes(one.node) || (works(one) && isKeptOut(one)));
 }
 
-function groupAround(centre: Replica, voters: readonly Replica[], without: readonly string[] = []): Group {
-  const nodes = voters.map(({ node }) => node).filter((node) => !isCutFrom(centre, node) && !without.includes(node));
+/** Returns the group of voters that `centre` could lead, because it reaches them directly. */
+function buildVoterGroup(centre: Replica, voters: readonly Replica[], excluded: readonly string[] = []): Group {
+  const nodes = voters.map(({ node }) => node).filter((node) => !isCutFrom(centre, node) && !excluded.includes(node));
   return { centre: centre.node, nodes };
 }
 
-/** Whether the next leader depends on the links. Without a majority now, there is nothing to lose. */
+/** Whether link faults affect who can be the next leader. False if the majority is already lost. */
 const dependsOnLinks = ({ replicas, traits }: DatabaseView, { state }: Tally): boolean =>
   (state === 'quorum' || state === 'no-leader') &&
   traits.needsAllLinks !== true &&
   replicas.some(({ cutFrom, farFrom }) => cutFrom !== undefined || farFrom !== undefined);
 
 /**
- * The votes of a quorum whose links have faults: a leader has to reach a majority directly. Null if counting is enough.
+ * Returns the quorum requirements of a database whose links have faults: a leader has to reach a majority directly, so
+ * counting voters is not enough. Null if the links do not matter.
  */
 export function linkedVoteNeeds(database: DatabaseView, tally: Tally): readonly Need[] | null {
   if (!dependsOnLinks(database, tally)) return null;
   const { leader, voting, needed, voters } = tally;
-  const able = ableVoters(database, tally);
-  const votes = { cause: 'no-quorum', among: able.map(({ node }) => node), count: needed } as const;
-  // One that the leader does not reach misses its writes, and gets no vote from those that have them.
-  const electable = able.filter(({ node }) => voting.includes(node));
+  const workingVoters = listWorkingVoters(database, tally);
+  const votes = { cause: 'no-quorum', among: workingVoters.map(({ node }) => node), count: needed } as const;
+  // A voter that the leader does not reach misses its writes, so the voters that have them will not elect it.
+  const electable = workingVoters.filter(({ node }) => voting.includes(node));
   return [
     {
       ...votes,
       why: `${database.short} needs ${needed} of ${voters} voters that reach their leader`,
-      groups: able.map((one) => groupAround(one, able)),
+      groups: workingVoters.map((one) => buildVoterGroup(one, workingVoters)),
     },
     {
       ...votes,
       why: `With these links, the voters of ${database.short} may not be able to elect a leader`,
       maybe: true,
-      groups: electable.map((one) => groupAround(one, able, one.node === leader ? [] : one.farFrom)),
+      groups: electable.map((one) => buildVoterGroup(one, workingVoters, one.node === leader ? [] : one.farFrom)),
     },
   ];
 }
 
-/** The voters that are left together without these nodes. */
+/** Returns the largest set of voters that can still work together after the `lost` nodes fail. */
 export function votersLeft(database: DatabaseView, tally: Tally, lost: readonly string[]): readonly string[] {
   if (!dependsOnLinks(database, tally)) return tally.voting.filter((node) => !lost.includes(node));
-  const able = ableVoters(database, tally);
-  const groups = able.map((one) => groupAround(one, able));
+  const workingVoters = listWorkingVoters(database, tally);
+  const groups = workingVoters.map((one) => buildVoterGroup(one, workingVoters));
   return largestLeft(groups, lost);
 }
 
 /**
- * Whether the leader is among these nodes, or has no majority without them. Where links are cut, another voter can
+ * Whether the leader is among the `lost` nodes, or has no majority without them. With cut links, another voter can
  * still have one.
  */
 export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: readonly string[]): boolean =>
@@ -67,26 +72,29 @@ export const losesLeader = ({ leader, votes, voting, needed }: Tally, lost: read
   (lost.includes(leader) || (votes && voting.filter((node) => !lost.includes(node)).length < needed));
 
 /**
- * Whether a member that cut links keep out of the group could take the place of a lost one. The product decides that.
+ * For products whose members need links to all others (`needsAllLinks`): whether a member that cut links keep out of
+ * the group could take the place of a lost one. The product decides that.
  */
 export function mayRegroup({ traits, replicas }: DatabaseView, { state, members, voting }: Tally): boolean {
   if (traits.needsAllLinks !== true || state === 'lost') return false;
-  const out = replicas.filter(({ node, answers }) => answers && members.includes(node) && !voting.includes(node));
-  return out.some((one) => one.cutFrom !== undefined && voting.some((node) => !isCutFrom(one, node)));
+  const excludedMembers = replicas.filter(
+    ({ node, answers }) => answers && members.includes(node) && !voting.includes(node),
+  );
+  return excludedMembers.some((one) => one.cutFrom !== undefined && voting.some((node) => !isCutFrom(one, node)));
 }
 
-/** Why only some clients reach a server, or none, e.g. `No other node reaches the primary, node-1`. */
+/** Describes which clients still reach a server, e.g. `No other node reaches the primary, node-1`. */
 export function reachWords(database: DatabaseView, { node, reachedBy = [] }: Replica): string {
   const role = hasVotes(database) ? `the ${database.traits.words.leader}` : copyWords(database).theActive;
-  return `${whoReaches(reachedBy)} ${role}, ${node}`;
+  return `${describeReachingNodes(reachedBy)} ${role}, ${node}`;
 }
 
-const whoReaches = (nodes: readonly string[]) =>
+const describeReachingNodes = (nodes: readonly string[]) =>
   nodes.length === 0 ? 'No other node reaches' : `Only ${listed(nodes)} ${plural(nodes.length, 'reaches', 'reach')}`;
 
 /**
- * Clients run on the nodes of the lab. One that is left has to reach the server that takes the writes, now and after a
- * failover.
+ * Returns the requirements for clients to reach a database despite link faults. Clients run on the lab's nodes, so a
+ * surviving node has to reach the server that accepts writes, both now and after a failover.
  */
 export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[] {
   const { replicas, traits, short } = database;
@@ -99,47 +107,50 @@ export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[
       ? []
       : [{ cause: 'outage', why, among: among.map(({ node }) => node), count: 1 }];
   }
-  const own = replicas.find(({ node }) => node === leader);
-  if (own === undefined) return [];
-  const heirs = votes ? voting : database.promotedBy === undefined ? [] : followers(database);
-  const up = replicas.filter(({ answers, cut }) => answers && cut !== true);
-  // A voter is elected by nodes that it can talk to, so only a cut of the clients' port alone can hide it from them. A
-  // manager has ports of its own.
-  const isHidden = (one: Replica) =>
-    up.some(
+  const leaderReplica = replicas.find(({ node }) => node === leader);
+  if (leaderReplica === undefined) return [];
+  const candidates = votes ? voting : database.promotedBy === undefined ? [] : followers(database);
+  const connectedReplicas = replicas.filter(({ answers, cut }) => answers && cut !== true);
+  // Whether some running node could not reach this server as a client. Voters are elected by nodes that can talk to
+  // them, so for them only a cut of just the client port counts. A failover manager uses ports of its own, so it can
+  // promote a server that clients cannot reach.
+  const isUnreachableForSome = (one: Replica) =>
+    connectedReplicas.some(
       ({ node }) => node !== one.node && one.reachedBy?.includes(node) === false && !(votes && isCutFrom(one, node)),
     );
-  const hidden = replicas.filter((one) => one !== own && heirs.includes(one.node) && isHidden(one));
+  const unreachableCandidates = replicas.filter(
+    (one) => one !== leaderReplica && candidates.includes(one.node) && isUnreachableForSome(one),
+  );
   const badSuccessor = ({ node, reachedBy = [] }: Replica): Obstacle => ({
     cause: 'bad-successor',
-    why: `${whoReaches(reachedBy)} ${node}, which could take over ${short}`,
+    why: `${describeReachingNodes(reachedBy)} ${node}, which could take over ${short}`,
     maybe: true,
   });
   return [
-    ...(own.reachedBy === undefined || (own.reachedBy.length === 0 && database.outage !== undefined)
+    ...(leaderReplica.reachedBy === undefined || (leaderReplica.reachedBy.length === 0 && database.outage !== undefined)
       ? []
       : [
           {
             cause: 'outage',
-            why: reachWords(database, own),
-            among: own.reachedBy,
+            why: reachWords(database, leaderReplica),
+            among: leaderReplica.reachedBy,
             count: 1,
-            unless: own.node,
+            unless: leaderReplica.node,
           } as const,
         ]),
-    ...hidden.map((one) => ({
+    ...unreachableCandidates.map((one) => ({
       ...badSuccessor(one),
       among: one.reachedBy ?? [],
       count: 1,
-      when: [own.node],
+      when: [leaderReplica.node],
       unless: one.node,
     })),
-    // A leader that lacks some voters can also lose its majority, and be replaced while it runs.
-    ...hidden.slice(0, votes && voting.length < tally.voters ? 1 : 0).map((one): Need => ({
+    // A leader that already lacks some voters can also lose its majority, and be replaced while it is still running.
+    ...unreachableCandidates.slice(0, votes && voting.length < tally.voters ? 1 : 0).map((one): Need => ({
       ...badSuccessor(one),
-      among: voting.filter((node) => node !== own.node),
+      among: voting.filter((node) => node !== leaderReplica.node),
       count: Math.max(1, tally.needed - 1),
-      unless: own.node,
+      unless: leaderReplica.node,
     })),
   ];
 }

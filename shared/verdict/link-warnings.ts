@@ -10,17 +10,20 @@ import { advise, quoted, type Advice } from './remedy.ts';
 import { cutSummary, slowSummary } from '../text/link-summary.ts';
 import { listed } from '../text/sentences.ts';
 
-type Warned = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
+type WarnedLab = Pick<LabView, 'name' | 'networks' | 'databases' | 'warnings'>;
 
-/** Faults of one kind in words. `ends`: all of them end by themselves. */
-type Fault = Pick<Warning, 'code' | 'message'> & { readonly ends: boolean };
+/** The description of one kind of link fault. `ends` is true if all faults of that kind expire by themselves. */
+type LinkFaultText = Pick<Warning, 'code' | 'message'> & { readonly ends: boolean };
 
-/** A lab has many views with the same links, and a large partition takes milliseconds to describe. */
-const described = new WeakMap<KnownLinks, readonly Fault[]>();
+/** A cache: a lab has many views with the same links, and a large partition takes milliseconds to describe. */
+const descriptionCache = new WeakMap<KnownLinks, readonly LinkFaultText[]>();
 
 const heal = { do: 'heal' } as const;
 
-/** What servers report about each other when a link is bad. Products mark further warnings with `peers`. */
+/**
+ * The warnings that servers cause about each other when a link is faulty. Recipes mark further such warnings with
+ * `peers`.
+ */
 const symptoms: readonly WarningCode[] = [
   'database/disagreement',
   'replica/behind',
@@ -29,30 +32,32 @@ const symptoms: readonly WarningCode[] = [
   'replica/unreachable',
 ];
 
-/** Whether a bad link can be the cause of a warning. */
+/** Whether a link fault can be the cause of a warning. */
 export const isSymptom = ({ code, peers }: Warning): boolean => symptoms.includes(code) || peers !== undefined;
 
 /**
- * The warnings of a lab whose links have faults: these first, and then the others, without those that only describe the
- * effect of a cut.
- * @param lab its databases are marked by `markLinks`
+ * Rewrites the warnings of a lab whose links have faults. Warnings about the faults come first. Warnings that only
+ * describe the effect of a cut are dropped, and those that a fault may have caused advise healing the links.
+ * @param lab its databases must have been marked by `markLinks`
  */
-export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warning[] {
+export function withLinkWarnings(lab: WarnedLab, links: KnownLinks): readonly Warning[] {
   if (links.all.length === 0) return lab.warnings;
-  const faults = described.get(links) ?? describe(lab, links.all);
-  described.set(links, faults);
-  const cut = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
-  const explained = lab.warnings.filter((warning) => isSymptom(warning) && isExplained(warning, lab.databases, links));
-  // What a server says about the cut is kept.
+  const faults = descriptionCache.get(links) ?? describeFaults(lab, links.all);
+  descriptionCache.set(links, faults);
+  const cutDatabases = lab.databases.filter(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
+  const explained = lab.warnings.filter(
+    (warning) => isSymptom(warning) && isExplainedByCut(warning, lab.databases, links),
+  );
+  // Keep a server's own message about the cut, although its warning is dropped.
   const quote = explained.find((one) => one.quote !== undefined)?.quote;
   const others = lab.warnings.flatMap((warning): readonly Warning[] => {
     const { code } = warning;
-    const isOfCut = cut.some(({ id }) => id === warning.database);
-    if (code === 'database/no-quorum' && isOfCut) return [];
-    if (code === 'database/split' && isOfCut) return [afterHealing(lab, warning)];
+    const isAboutCutDatabase = cutDatabases.some(({ id }) => id === warning.database);
+    if (code === 'database/no-quorum' && isAboutCutDatabase) return [];
+    if (code === 'database/split' && isAboutCutDatabase) return [adviseHealingFirst(lab, warning)];
     if (explained.includes(warning)) return [];
-    return (isSymptom(warning) || code === 'client/unreachable') && isTouched(warning, links)
-      ? [suspectLinks(lab, warning)]
+    return (isSymptom(warning) || code === 'client/unreachable') && hasFaultyLink(warning, links)
+      ? [blameLinks(lab, warning)]
       : [warning];
   });
   return [
@@ -61,15 +66,15 @@ export function withLinkWarnings(lab: Warned, links: KnownLinks): readonly Warni
       ...healAdvice(lab, ends),
       ...(index === 0 && quote && { quote }),
     })),
-    ...cut.flatMap((one) => noQuorum(lab, one)),
+    ...cutDatabases.flatMap((one) => buildNoQuorumWarning(lab, one)),
     ...others,
   ];
 }
 
-/** One for the cuts and one for the other faults, of each port. */
-function describe(lab: Warned, all: readonly LabLink[]): readonly Fault[] {
+/** Describes the link faults, grouped by port, and into cuts and other faults. */
+function describeFaults(lab: WarnedLab, faultyLinks: readonly LabLink[]): readonly LinkFaultText[] {
   const kinds = new Map<string, LabLink[]>();
-  for (const link of all.toSorted((a, b) => b.loss - a.loss)) {
+  for (const link of faultyLinks.toSorted((a, b) => b.loss - a.loss)) {
     const key = `${link.loss === 100} ${link.port}`;
     if (kinds.get(key)?.push(link) === undefined) kinds.set(key, [link]);
   }
@@ -90,20 +95,27 @@ function describe(lab: Warned, all: readonly LabLink[]): readonly Fault[] {
   });
 }
 
-function healAdvice({ name, databases }: Warned, ends: boolean): Advice {
+/**
+ * Advises healing the links. During a split brain under a failover manager there is no button, since healing loses
+ * writes.
+ */
+function healAdvice({ name, databases }: WarnedLab, ends: boolean): Advice {
   const manager = databases.find((one) => one.promotedBy !== undefined && tallyOf(one).state === 'split')?.promotedBy;
   if (manager !== undefined)
     return { fix: `After ${quoted(name, heal)}, ${manager} chooses which side loses its writes.` };
   return advise(name, ends ? 'This ends by itself. To end it now' : 'To end this fault', heal);
 }
 
-/** Servers count their votes late, and the advice of a product is for voters that are down. */
-function noQuorum({ name }: Warned, database: DatabaseView): readonly Warning[] {
+/**
+ * Returns the warning for a quorum that is lost to cut links. It replaces the recipe's, because servers notice the loss
+ * late, and the recipe's advice assumes that voters are down.
+ */
+function buildNoQuorumWarning({ name }: WarnedLab, database: DatabaseView): readonly Warning[] {
   const { state, needed, voters, members } = tallyOf(database);
   if (state !== 'lost') return [];
   const down = database.replicas.filter(({ node, answers }) => !answers && members.includes(node));
-  const silent = down.length === 0 ? '' : ` No response from ${listed(down.map(({ node }) => node))}.`;
-  const message = `${database.short} has no quorum: over these links, no leader gets ${needed} of ${voters} votes.${silent}`;
+  const unresponsiveNote = down.length === 0 ? '' : ` No response from ${listed(down.map(({ node }) => node))}.`;
+  const message = `${database.short} has no quorum: over these links, no leader gets ${needed} of ${voters} votes.${unresponsiveNote}`;
   return [
     {
       code: 'database/no-quorum',
@@ -114,14 +126,17 @@ function noQuorum({ name }: Warned, database: DatabaseView): readonly Warning[] 
   ];
 }
 
-/** One side can only follow the other once it reaches it. */
-function afterHealing({ name, databases }: Warned, warning: Warning): Warning {
+/**
+ * Changes the advice for a split brain across a cut to heal the links first: one side can only follow the other once it
+ * reaches it.
+ */
+function adviseHealingFirst({ name, databases }: WarnedLab, warning: Warning): Warning {
   const database = databases.find(({ id }) => id === warning.database);
   const { leaders = [] } = database === undefined ? {} : tallyOf(database);
-  const isApart = database?.replicas.some(
+  const areLeadersCut = database?.replicas.some(
     (one) => leaders.includes(one.node) && leaders.some((node) => isCutFrom(one, node)),
   );
-  if (isApart !== true || database?.promotedBy !== undefined) return warning;
+  if (areLeadersCut !== true || database?.promotedBy !== undefined) return warning;
   return {
     ...warning,
     fix: `First the sides must reach each other: ${quoted(name, heal)}. ${warning.fix ?? ''}`,
@@ -129,23 +144,30 @@ function afterHealing({ name, databases }: Warned, warning: Warning): Warning {
   };
 }
 
-/** Whether a cut keeps the node of a warning from those that it is about. */
-function isExplained({ node, database: id, peers }: Warning, all: readonly DatabaseView[], links: KnownLinks): boolean {
-  const isOwn = (one: DatabaseView) => peers?.length === 0 || id === undefined || one.id === id;
-  return all.some((database) => {
+/**
+ * Whether a cut explains a warning, because it separates the warning's node from the peers that the warning is about
+ * (by default, its leader or source).
+ */
+function isExplainedByCut(
+  { node, database: id, peers }: Warning,
+  databases: readonly DatabaseView[],
+  links: KnownLinks,
+): boolean {
+  const isConcerned = (one: DatabaseView) => peers?.length === 0 || id === undefined || one.id === id;
+  return databases.some((database) => {
     const { replicas, traits } = database;
-    const own = replicas.find((one) => one.node === node);
-    // A manager gives up everything on a node that has left its group, whichever link is missing.
-    if (traits.needsAllLinks === true && own?.cutFrom !== undefined) return true;
-    if (!isOwn(database)) return false;
+    const replica = replicas.find((one) => one.node === node);
+    // A manager such as Pacemaker stops everything on a node that has left its group, whichever link is missing.
+    if (traits.needsAllLinks === true && replica?.cutFrom !== undefined) return true;
+    if (!isConcerned(database)) return false;
     if (node === undefined) return replicas.some(({ cutFrom, reachedBy }) => (cutFrom ?? reachedBy) !== undefined);
-    const isWanted = ({ node: other, leads }: (typeof replicas)[number]) =>
-      peers !== undefined && peers.length > 0 ? peers.includes(other) : leads === true || other === own?.sync?.node;
+    const isRelevantPeer = ({ node: other, leads }: (typeof replicas)[number]) =>
+      peers !== undefined && peers.length > 0 ? peers.includes(other) : leads === true || other === replica?.sync?.node;
     return replicas
-      .filter(isWanted)
+      .filter(isRelevantPeer)
       .some(
         (other) =>
-          isCutFrom(own, other.node) ||
+          isCutFrom(replica, other.node) ||
           (peers?.length === 0 &&
             [peerTraffic(database, other), clientTraffic(database, links)].some((traffic) =>
               links.isCut(node, other.node, traffic),
@@ -154,11 +176,11 @@ function isExplained({ node, database: id, peers }: Warning, all: readonly Datab
   });
 }
 
-const isTouched = ({ node }: Warning, { all }: KnownLinks): boolean =>
+const hasFaultyLink = ({ node }: Warning, { all }: KnownLinks): boolean =>
   node === undefined || all.some(({ from, to }) => from === node || to === node);
 
-/** Nothing else should be tried on a node while its links are bad. */
-const suspectLinks = ({ name }: Warned, warning: Warning): Warning => ({
+/** Replaces a warning's advice with healing the links, which should come before any other repair. */
+const blameLinks = ({ name }: WarnedLab, warning: Warning): Warning => ({
   ...warning,
   ...advise(name, 'The faults of the links may be the cause. End them first', heal),
 });

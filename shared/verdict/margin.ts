@@ -12,52 +12,57 @@ import { awayWords } from './away.ts';
 const green = { mark: 'ok', ground: 'none' } as const;
 const amber = { mark: 'warn', ground: 'warn' } as const;
 
-/** The headline of a lab whose clients can write now: which nodes and hosts can it lose? */
+/**
+ * Builds the headline of a lab whose clients can currently write: which nodes and hosts it can lose. The margin is the
+ * number of arbitrary members that can fail at once.
+ */
 export function marginVerdict(
   lab: Judged,
   cells: readonly StripCell[],
-  needs: readonly Need[],
+  requirements: readonly Need[],
 ): Omit<Verdict, 'cells' | 'healthy'> {
   const members = lab.nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
   const running = members.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const losses = running.map((node) => obstaclesOf(needs, [node]));
-  const expendable = running.filter((_, at) => losses[at]?.length === 0);
+  const obstaclesByNode = running.map((node) => obstaclesOf(requirements, [node]));
+  const expendable = running.filter((_, index) => obstaclesByNode[index]?.length === 0);
   const auxiliary = lab.nodes.filter((node) => node.auxiliary !== undefined).map(({ name }) => name);
-  const margin = Math.min(marginOf(needs, auxiliary), Math.max(0, members.length - 1));
+  const margin = Math.min(marginOf(requirements, auxiliary), Math.max(0, members.length - 1));
   const numbers = { expendable, margin };
   const fault = faultOf(lab);
-  const best = fault === null ? green : amber;
+  const bestColour = fault === null ? green : amber;
 
   if (cells.every(({ quorum }) => (quorum.votes ? quorum.voters : quorum.members.length) === 1)) {
-    // During a run, the other nodes may be about to get their copies.
+    // During a run, the other nodes may be about to get their replicas.
     if (lab.state === 'forming' && lab.nodes.length - auxiliary.length > 1)
       return { text: 'One copy, no redundancy', detail: '', mark: 'run', ground: 'none', ...numbers };
     if (lab.nodes.filter(({ outside }) => outside !== true).length === 1)
-      return { text: 'Single node, no redundancy', detail: fault ?? '', ...best, ...numbers };
+      return { text: 'Single node, no redundancy', detail: fault ?? '', ...bestColour, ...numbers };
   }
-  const detail = noteOf(lab, cells, losses.flat());
+  const detail = buildDetail(lab, cells, obstaclesByNode.flat());
   if (margin > 0) {
-    const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${hostWords(lab, needs)}`;
-    return { ...headline(clause), detail, ...(lab.databases.some(hasStaleBackup) ? amber : best), ...numbers };
+    const clause = `can lose any ${margin} ${plural(margin, 'node', 'nodes')}${describeHostMargin(lab, requirements)}`;
+    return { ...headline(clause), detail, ...(lab.databases.some(hasStaleBackup) ? amber : bestColour), ...numbers };
   }
+  // Some node is essential, so name those that are not.
   const named = expendable.filter((node) => isWorthNaming(node, lab, cells));
   if (named.length === 0)
     return { ...headline(`cannot lose ${cells.every(isWhole) ? 'a' : 'another'} node`), detail, ...amber, ...numbers };
-  // In a ring, a voter beyond a cut can help to elect the next leader, so leaving it out would read as "do not lose
-  // it".
-  const all = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
-  const few = all.length <= 3 ? all : [...all.slice(0, 2), `${all.length - 2} others`];
-  const colour = isAsBuilt(lab, cells, losses.flat()) ? best : amber;
-  const away = awayWords(lab.nodes).map(({ words }) => words);
-  const both = [...away, detail].filter((part) => part !== '').join(' · ');
-  return { ...headline(`can lose only ${listed(few, 'or')}`), detail: both, ...colour, ...numbers };
+  // In a ring partition, a voter that is cut from the leader can help to elect the next one. Leaving it out of the list
+  // would read as "do not lose it".
+  const listedNodes = expendable.filter((node) => named.includes(node) || isOnlyCutOff(node, lab));
+  const shownNames =
+    listedNodes.length <= 3 ? listedNodes : [...listedNodes.slice(0, 2), `${listedNodes.length - 2} others`];
+  const colour = isLimitedByDesign(lab, cells, obstaclesByNode.flat()) ? bestColour : amber;
+  const unavailable = awayWords(lab.nodes).map(({ words }) => words);
+  const fullDetail = [...unavailable, detail].filter((part) => part !== '').join(' · ');
+  return { ...headline(`can lose only ${listed(shownNames, 'or')}`), detail: fullDetail, ...colour, ...numbers };
 }
 
 const headline = (clause: string) => ({ text: `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`, clause });
 
 /**
- * That a lab can lose a voter that is broken already is no news, unless it takes the writes of another database. Nor is
- * a node that is still joining.
+ * Whether to name an expendable node in the headline. A voter that has already lost its vote is not named, unless it is
+ * the primary of another database. Nor is a node that is still joining.
  */
 function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCell[]): boolean {
   const quorums = cells.map(({ quorum }) => quorum);
@@ -71,17 +76,21 @@ function isWorthNaming(node: string, { state }: Judged, cells: readonly StripCel
 /** Whether the servers of a node work, and reach some others but not all. */
 function isOnlyCutOff(node: string, { databases }: Judged): boolean {
   return databases.some(({ replicas }) => {
-    const others = replicas.filter(({ votes }) => votes === true).length - 1;
+    const otherVoterCount = replicas.filter(({ votes }) => votes === true).length - 1;
     const { answers, impaired, cutFrom } = replicas.find((one) => one.node === node) ?? {};
-    return answers === true && impaired === undefined && cutFrom !== undefined && cutFrom.length < others;
+    return answers === true && impaired === undefined && cutFrom !== undefined && cutFrom.length < otherVoterCount;
   });
 }
 
 /**
- * Whether the nodes that cannot be lost are so by design: a primary whose standbys wait for an operator, those that
- * confirm its commits, or the server of a database that has no other copy.
+ * Whether all nodes that cannot be lost are essential by design: a primary whose standbys are promoted manually, the
+ * standbys that confirm its commits, or the server of a database that has no other replica.
  */
-function isAsBuilt({ databases }: Judged, cells: readonly StripCell[], obstacles: readonly Obstacle[]): boolean {
+function isLimitedByDesign(
+  { databases }: Judged,
+  cells: readonly StripCell[],
+  obstacles: readonly Obstacle[],
+): boolean {
   const hasManager = cells.some(({ traits }) => traits.manager !== undefined);
   const hasOneCopy = (id: string | undefined) =>
     databases.find((one) => one.id === id)?.replicas.filter(({ kind }) => kind !== 'none').length === 1;
@@ -90,26 +99,29 @@ function isAsBuilt({ databases }: Judged, cells: readonly StripCell[], obstacles
   return cells.every((cell) => isSound(cell) && cell.ground === 'none') && obstacles.every(isByDesign);
 }
 
-/** E.g. `, or host m2`. Empty if all nodes are on one machine. */
-function hostWords({ nodes }: Judged, needs: readonly Need[]): string {
+/** Says which hosts the lab can lose, as a suffix such as `, or host m2`. Empty if all nodes are on one machine. */
+function describeHostMargin({ nodes }: Judged, requirements: readonly Need[]): string {
   const hosts = [...new Set(nodes.flatMap(({ host }) => host ?? []))].toSorted();
   if (hosts.length < 2) return '';
-  const nodesOn = (host: string) => nodes.filter((node) => node.host === host).map(({ name }) => name);
-  const expendable = hosts.filter((host) => judgeNeeds(needs, nodesOn(host)).can);
+  const listHostNodes = (host: string) => nodes.filter((node) => node.host === host).map(({ name }) => name);
+  const expendable = hosts.filter((host) => judgeNeeds(requirements, listHostNodes(host)).can);
   if (expendable.length === 0) return ', but no host';
   return expendable.length === hosts.length ? ' or any 1 host' : `, or host ${listed(expendable, 'or')}`;
 }
 
-/** The second line. @param obstacles why single nodes cannot be lost */
-function noteOf(lab: Judged, cells: readonly StripCell[], obstacles: readonly Obstacle[]): string {
-  const why = (...causes: readonly Cause[]) => obstacles.find(({ cause }) => causes.includes(cause))?.why ?? '';
+/**
+ * Returns the headline's second line: the most important reason why the lab cannot lose more.
+ * @param obstacles why single nodes cannot be lost
+ */
+function buildDetail(lab: Judged, cells: readonly StripCell[], obstacles: readonly Obstacle[]): string {
+  const findReason = (...causes: readonly Cause[]) => obstacles.find(({ cause }) => causes.includes(cause))?.why ?? '';
   const passedOver = () => lab.databases.flatMap(({ replicas }) => replicas.flatMap((one) => one.passedOver ?? []));
   return (
     ignoredQuorumNote(cells) ||
     linkFaultOf(lab, 'link/cut') ||
     impairedWords(cells) ||
-    why('predicted', 'bad-successor', 'part') ||
-    (why('no-successor') && ([...new Set(passedOver())].join('; ') || why('no-successor'))) ||
+    findReason('predicted', 'bad-successor', 'part') ||
+    (findReason('no-successor') && ([...new Set(passedOver())].join('; ') || findReason('no-successor'))) ||
     leftoverWords(lab.databases) ||
     faultOf(lab) ||
     standbyNote(lab, cells) ||
@@ -117,11 +129,11 @@ function noteOf(lab: Judged, cells: readonly StripCell[], obstacles: readonly Ob
     manualPromotionNote(
       cells.filter(({ id }) => obstacles.some((one) => one.cause === 'by-hand' && one.database === id)),
     ) ||
-    why('no-promotion', 'unconfirmed')
+    findReason('no-promotion', 'unconfirmed')
   );
 }
 
-/** A note that a quorum is missing but clients can still write. Empty if there is no such cluster. */
+/** Returns a note that a quorum is missing but clients can still write. Empty if there is no such cluster. */
 function ignoredQuorumNote(cells: readonly StripCell[]): string {
   const ignored = cells.find(({ quorum }) => quorum.state === 'lost');
   if (ignored === undefined) return '';
@@ -130,18 +142,18 @@ function ignoredQuorumNote(cells: readonly StripCell[]): string {
   return `${ignored.short} has no quorum: ${effect}`;
 }
 
-/** The stand-bys, which get the vote of a missing voter. Empty if there are none. */
+/** Returns a note that names the stand-bys, which can get the vote of a lost voter. Empty if there are none. */
 function standbyNote(lab: Judged, cells: readonly StripCell[]): string {
   const names = lab.databases
-    // Only a leader can give a vote away, and none is left after the only voter.
-    .filter((_, at) => (cells[at]?.quorum.voters ?? 0) > 1)
+    // Only a leader can reassign a vote, and there is none once the only voter is lost.
+    .filter((_, index) => (cells[index]?.quorum.voters ?? 0) > 1)
     .flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'standby'))
     .map(({ node }) => node);
-  const each = [...new Set(names)];
-  return each.length === 0 ? '' : `${listed(each)} can replace a lost voter`;
+  const uniqueNames = [...new Set(names)];
+  return uniqueNames.length === 0 ? '' : `${listed(uniqueNames)} can replace a lost voter`;
 }
 
-/** A note that the cluster cannot lose the node through which clients connect. Empty if there is none. */
+/** Returns a note that the cluster cannot lose the node through which clients connect. Empty if there is none. */
 function entryNote({ nodes }: Judged): string {
   const names = nodes.filter(({ entry }) => entry === true).map(({ name }) => name);
   return names.length === 0 ? '' : `but not ${listed(names)}: all clients connect through it`;

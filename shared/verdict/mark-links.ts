@@ -4,34 +4,36 @@ import type { Traffic } from '../links/reach.ts';
 import { hasVotes, type DatabaseView, type Impairment, type Replica } from '../model/database.ts';
 import { tallyOf } from './quorum.ts';
 
-/** From this percentage of loss on, TCP needs many seconds for one exchange. */
-const heavyLoss = 50;
+/** From this packet loss upwards, TCP needs many seconds for one exchange. */
+const heavyLossPercent = 50;
 
 /** What a leader reports about a server that it cannot talk to. */
 const symptoms: readonly Impairment['cause'][] = ['unreachable', 'offline', 'behind'];
 
 /**
- * The database with what the links mean for each copy: `cutFrom`, `farFrom` and `reachedBy`. Servers need seconds or
- * minutes to notice a cut, and never notice one that only the next election would use. Marking twice changes nothing.
+ * Annotates each replica with the effect of the known link faults: `cutFrom` (peers that it cannot reach), `farFrom`
+ * (voters too slow for an election) and `reachedBy` (nodes whose clients reach it). This is computed rather than
+ * observed, because servers need seconds or minutes to notice a cut, and never notice one that only the next election
+ * would use. It is idempotent.
  */
 export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseView {
   if (links.all.length === 0) return database;
-  const copies = database.replicas.filter(({ kind }) => kind !== 'none');
+  const dataReplicas = database.replicas.filter(({ kind }) => kind !== 'none');
   const replicas = database.replicas.map((replica): Replica => {
     if (replica.kind === 'none') return replica;
-    const others = copies.filter((one) => one !== replica);
+    const others = dataReplicas.filter((one) => one !== replica);
     const cutFrom = others.filter((one) => areCut(database, links, replica, one));
-    const farFrom = others.filter((one) => !cutFrom.includes(one) && areFar(database, links, replica, one));
-    const { impaired, ...sound } = replica;
-    // Its vote does not count now, but may in the next election.
+    const farFrom = others.filter((one) => !cutFrom.includes(one) && areTooSlowToElect(database, links, replica, one));
+    const { impaired, ...unimpaired } = replica;
+    // A voter that only seems impaired because it is cut from the leader is healthy: it can vote in the next election.
     const isOnlyCut =
       hasVotes(database) &&
       database.traits.needsAllLinks !== true &&
       symptoms.some((cause) => cause === impaired?.cause) &&
       cutFrom.some(({ answers, leads }) => answers && leads === true);
-    const reachedBy = clientsOf(database, links, replica.node);
+    const reachedBy = listReachingNodes(database, links, replica.node);
     return {
-      ...(isOnlyCut ? sound : replica),
+      ...(isOnlyCut ? unimpaired : replica),
       ...(cutFrom.length === 0 ? {} : { cutFrom: cutFrom.map(({ node }) => node) }),
       ...(farFrom.length === 0 ? {} : { farFrom: farFrom.map(({ node }) => node) }),
       ...(reachedBy === null ? {} : { reachedBy }),
@@ -40,56 +42,64 @@ export function markLinks(database: DatabaseView, links: KnownLinks): DatabaseVi
   return withOutage({ ...database, replicas });
 }
 
+/** Adds an outage if no other node's clients can reach the leader. */
 function withOutage(database: DatabaseView): DatabaseView {
   const { state, leader } = tallyOf(database);
-  const own = database.replicas.find(({ node }) => node === leader);
-  if (state !== 'quorum' || own?.reachedBy?.length !== 0 || database.traits.forwardsWrites === true) return database;
-  return { outage: { why: reachWords(database, own) }, ...database };
+  const leaderReplica = database.replicas.find(({ node }) => node === leader);
+  if (state !== 'quorum' || leaderReplica?.reachedBy?.length !== 0 || database.traits.forwardsWrites === true)
+    return database;
+  return { outage: { why: reachWords(database, leaderReplica) }, ...database };
 }
 
-/** The packets between the servers of a database, as one of them receives them. */
+/** Returns the port on which a server receives traffic from the other servers of its database. */
 export function peerTraffic(database: DatabaseView, { address }: Pick<Replica, 'address'>): Traffic {
-  const own = hasVotes(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
-  return { port: own === undefined ? database.ports?.peers : Number(own) };
+  const addressPort = hasVotes(database) ? /:(\d+)$/.exec(address ?? '')?.[1] : undefined;
+  return { port: addressPort === undefined ? database.ports?.peers : Number(addressPort) };
 }
 
-/** The packets of its clients. */
+/** Returns the port and network of a database's client traffic. */
 export function clientTraffic({ ports }: DatabaseView, { lab }: KnownLinks): Traffic {
   return { port: ports?.clients, network: lab.networks.find(({ role }) => role === ports?.clientNetwork)?.role };
 }
 
-const entryOf = ({ lab }: KnownLinks) => lab.nodes.find(({ entry }) => entry === true)?.name;
+const findEntryNode = ({ lab }: KnownLinks) => lab.nodes.find(({ entry }) => entry === true)?.name;
 
-/** @param through the node that passes the connection on, if there is one */
-function isCutOnWay(links: KnownLinks, [a, b]: readonly [string, string], traffic: Traffic, through?: string): boolean {
+/** Whether the route between two nodes is cut. @param through the node that relays the connection, if there is one */
+function isRouteCut(links: KnownLinks, [a, b]: readonly [string, string], traffic: Traffic, through?: string): boolean {
   if (through === undefined) return links.isCut(a, b, traffic);
   return links.isCut(a, through, traffic) || links.isCut(through, b, traffic);
 }
 
-/** Backups connect to their source as clients do, so also through the entry. */
+/**
+ * Whether two replicas cannot talk to each other. Backups connect to their source as clients do, so through the entry
+ * node if there is one.
+ */
 function areCut(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
-  const through = hasVotes(database) ? undefined : entryOf(links);
-  return [a, b].some((one) => isCutOnWay(links, [a.node, b.node], peerTraffic(database, one), through));
+  const through = hasVotes(database) ? undefined : findEntryNode(links);
+  return [a, b].some((one) => isRouteCut(links, [a.node, b.node], peerTraffic(database, one), through));
 }
 
-function areFar(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
+/** Whether the link between two voters is too slow or lossy for an election. */
+function areTooSlowToElect(database: DatabaseView, links: KnownLinks, a: Replica, b: Replica): boolean {
   if (a.votes !== true || b.votes !== true) return false;
   const { electionTimer, traits } = database;
-  const { roundTrip, loss } = links.between(a.node, b.node, peerTraffic(database, b));
-  // Beyond the average wait of a candidate, most of its calls for votes are answered too late.
-  const limit = electionTimer === null ? Infinity : electionTimer + (traits.electionSpread ?? electionTimer) / 2;
-  return loss >= heavyLoss || roundTrip > limit;
+  const { roundTrip: roundTripMs, loss } = links.between(a.node, b.node, peerTraffic(database, b));
+  // If a round trip exceeds a candidate's average election timeout, most responses to its vote requests arrive too
+  // late.
+  const averageElectionTimeoutMs =
+    electionTimer === null ? Infinity : electionTimer + (traits.electionSpread ?? electionTimer) / 2;
+  return loss >= heavyLossPercent || roundTripMs > averageElectionTimeoutMs;
 }
 
-/** The running nodes that reach a server. Null if all do. */
-function clientsOf(database: DatabaseView, links: KnownLinks, server: string): readonly string[] | null {
+/** Lists the running nodes whose clients reach a server. Null if all do. */
+function listReachingNodes(database: DatabaseView, links: KnownLinks, server: string): readonly string[] | null {
   if (database.ports !== undefined && database.ports.clients === undefined) return null;
-  const entry = entryOf(links);
+  const entry = findEntryNode(links);
   const traffic = clientTraffic(database, links);
-  const all = links.lab.nodes
+  const clientNodes = links.lab.nodes
     .filter(({ name, state, cut }) => name !== server && name !== entry && state === 'running' && !cut)
     .map(({ name }) => name);
-  const reaching = all.filter((name) => !isCutOnWay(links, [name, server], traffic, entry));
+  const reaching = clientNodes.filter((name) => !isRouteCut(links, [name, server], traffic, entry));
   const isBehindCut = entry !== undefined && links.isCut(entry, server, traffic);
-  return reaching.length === all.length && !isBehindCut ? null : reaching;
+  return reaching.length === clientNodes.length && !isBehindCut ? null : reaching;
 }

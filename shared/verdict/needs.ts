@@ -1,14 +1,14 @@
 import { fewestToBreak, largestLeft, type Group } from './groups.ts';
 
 /**
- * What keeps clients from writing.
+ * The kinds of obstacle that keep clients from writing.
  * - `no-quorum`: too few votes. `electing`: enough votes, but no leader yet.
- * - `no-active`, `split`: no copy takes the writes, or several do.
+ * - `no-active`, `split`: no replica accepts writes, or several do.
  * - `outage`: see `DatabaseView.outage`. `unconfirmed`: too few backups confirm commits.
- * - `by-hand`: somebody has to promote a copy. `no-successor`: no copy can be promoted. `no-promotion`: the manager has
- *   no quorum.
- * - `bad-successor`: the copy that takes over lacks writes, or refuses clients.
- * - `predicted`: the manager says so. `part`: see `NeededPart`. `entry`: see `NodeView.entry`.
+ * - `by-hand`: somebody has to promote a replica. `no-successor`: no replica can be promoted. `no-promotion`: the
+ *   failover manager has no quorum.
+ * - `bad-successor`: the replica that takes over lacks writes, or refuses clients.
+ * - `predicted`: the manager predicts that the failover fails. `part`: see `NeededPart`. `entry`: see `NodeView.entry`.
  * - `unknown`: not observed yet.
  */
 export type Cause =
@@ -34,54 +34,57 @@ export interface Obstacle {
   readonly why: string;
   /** Id of the database that it is about. */
   readonly database?: string;
-  /** It depends on which copy is elected or promoted, so writes may also work. */
+  /** Set if the outcome depends on which replica is elected or promoted, so writes may still work. */
   readonly maybe?: true;
 }
 
 /**
- * One condition for writes: `count` of the nodes in `among` are left. Every rule has this form, so that the margin
- * needs no search through all sets of nodes.
+ * One condition for writes: at least `count` of the nodes in `among` must survive. The inherited fields describe the
+ * obstacle that arises otherwise. Every rule has this form, so the margin can be computed without searching all sets of
+ * nodes.
  */
 export interface Need extends Obstacle {
   readonly among: readonly string[];
   /** At least 1. */
   readonly count: number;
-  /** It only applies if all of these are lost. */
+  /** The requirement only applies if all of these nodes are lost. */
   readonly when?: readonly string[];
-  /** It does not apply if this node is lost, too. That is never one of `among` or `when`. */
+  /** The requirement does not apply if this node is lost. It is never one of `among` or `when`. */
   readonly unless?: string;
   /**
-   * Where links are cut, the nodes only count together: `count` are left in one of these, and so is its centre. Such a
-   * need has no `when`.
+   * With cut links, `count` nodes must survive within one of these groups, including its centre. Such a requirement has
+   * no `when`.
    */
   readonly groups?: readonly Group[];
 }
 
-/** The part of a need that no nodes can meet. */
+/** Spread this into a requirement that no set of nodes can meet. */
 export const impossible = { among: [], count: 1 } as const;
 
-/** What stands in the way without these nodes, in the order of the needs. */
-export function obstaclesOf(needs: readonly Need[], lost: readonly string[]): readonly Obstacle[] {
+/** Lists the obstacles to writing if the `lost` nodes fail, in the order of the requirements. */
+export function obstaclesOf(requirements: readonly Need[], lost: readonly string[]): readonly Obstacle[] {
   const isLost = (node: string) => lost.includes(node);
-  return needs.flatMap(({ among, count, when = [], unless, groups, ...obstacle }) => {
+  return requirements.flatMap(({ among, count, when = [], unless, groups, ...obstacle }) => {
     const applies = when.every(isLost) && (unless === undefined || !isLost(unless));
-    const left = groups === undefined ? among.filter((node) => !isLost(node)) : largestLeft(groups, lost);
-    return applies && left.length < count ? [obstacle] : [];
+    const survivors = groups === undefined ? among.filter((node) => !isLost(node)) : largestLeft(groups, lost);
+    return applies && survivors.length < count ? [obstacle] : [];
   });
 }
 
 /**
- * The largest k for which no set of up to k nodes is an obstacle. 0 also if there is one already, and infinite if no
- * set is.
- * @param kept nodes that are never lost
+ * Returns the margin: the largest k such that any k nodes can fail without violating a requirement. It is 0 if one is
+ * violated already, and infinite if none can be.
+ * @param neverLost nodes that are assumed not to fail
  */
-export function marginOf(needs: readonly Need[], kept: readonly string[] = []): number {
-  const fewestLost = needs.map(({ among, count, when = [], groups }) => {
+export function marginOf(requirements: readonly Need[], neverLost: readonly string[] = []): number {
+  // To violate a requirement, all of its `when` nodes must fail, and enough of `among` to leave fewer than `count`.
+  const fewestLost = requirements.map(({ among, count, when = [], groups }) => {
     if (groups !== undefined) return fewestToBreak(groups, count);
-    const left = among.filter((node) => !when.includes(node));
+    const survivors = among.filter((node) => !when.includes(node));
     const isSafe =
-      when.some((node) => kept.includes(node)) || left.filter((node) => kept.includes(node)).length >= count;
-    return isSafe ? Infinity : new Set(when).size + Math.max(0, left.length - count + 1);
+      when.some((node) => neverLost.includes(node)) ||
+      survivors.filter((node) => neverLost.includes(node)).length >= count;
+    return isSafe ? Infinity : new Set(when).size + Math.max(0, survivors.length - count + 1);
   });
   return Math.max(0, Math.min(...fewestLost) - 1);
 }

@@ -12,39 +12,40 @@ import { replicaOn } from './promote-by-hand.ts';
 
 export { beyondCut } from '../../../shared/verdict/beyond-cut.ts';
 
-// The engine runs commands in every node, whatever the links are. An operator could not, so actions do not either
-// (docs/headline.md).
+// Checks that keep actions from working across a cut link. The container engine can run commands in every node,
+// whatever the state of the links, but an administrator on one side of a partition could not (docs/headline.md).
 
 /**
- * The refusal of a change that a cut link prevents.
- * @param message without a full stop
- * @param otherwise a sentence with another way
+ * Creates the error that refuses a change because a link is cut.
+ * @param message the reason, without a full stop
+ * @param alternative a sentence that offers another option than ending the cut
  */
-export const cutError = (lab: string, message: string, otherwise = ''): LabError =>
+export const cutError = (lab: string, message: string, alternative = ''): LabError =>
   new LabError('input/invalid', `${message}. Nothing was changed.`, {
     field: 'node',
-    fix: `End the cut first: ${quoted(lab, { do: 'heal' })}${otherwise === '' ? '' : `. ${otherwise}`}`,
+    fix: `End the cut first: ${quoted(lab, { do: 'heal' })}${alternative === '' ? '' : `. ${alternative}`}`,
   });
 
 /**
- * The first database with votes whose quorum a node cannot use because of a cut link. Commands for the cluster would
- * hang there.
+ * Returns the first quorum-based database whose quorum this node cannot use because of a cut link. Cluster commands
+ * would hang on such a node.
  */
 export function quorumBeyondCut(view: LabView | null, node: string): DatabaseView | undefined {
   return view?.databases.filter(hasVotes).find((database) => {
-    const own = replicaOn(database, node);
-    if (own?.cutFrom?.some((other) => replicaOn(database, other)?.answers === true) !== true) return false;
+    const replica = replicaOn(database, node);
+    if (replica?.cutFrom?.some((other) => replicaOn(database, other)?.answers === true) !== true) return false;
     const { state, leader, members, voting } = tallyOf(database);
     if (state === 'lost') return database.withoutQuorum === undefined;
     return (
-      (leader !== null && isCutFrom(own, leader)) || (own.answers && members.includes(node) && !voting.includes(node))
+      (leader !== null && isCutFrom(replica, leader)) ||
+      (replica.answers && members.includes(node) && !voting.includes(node))
     );
   });
 }
 
 /**
- * These nodes in their order, but those last that cut links keep from a quorum, and before them those that miss another
- * node.
+ * Sorts nodes by connectivity, otherwise keeping their order: first those without cut links, then those cut from some
+ * other node, and last those cut from a quorum.
  */
 export function bestLinked(view: LabView | null, nodes: readonly string[]): readonly string[] {
   const isCut = (node: string) => view?.databases.some((one) => replicaOn(one, node)?.cutFrom !== undefined) === true;
@@ -59,8 +60,8 @@ export function refuseCutSource(lab: string, database: DatabaseView | undefined,
 }
 
 /**
- * @throws LabError 'input/invalid' if a copy that is to be promoted is cut off alone, while the others still work
- *   together
+ * @throws LabError 'input/invalid' if the replica that is to be promoted is cut off on its own, while the other
+ *   replicas still work together
  */
 export function refuseAlone(lab: string, database: DatabaseView | undefined, node: string): void {
   if (database === undefined || !isCutOffAlone(database, node)) return;
@@ -68,11 +69,17 @@ export function refuseAlone(lab: string, database: DatabaseView | undefined, nod
   throw cutError(lab, `${node} is cut off, so no other server could follow it`, `To cause split brain: ${anyway}`);
 }
 
-/** Says, before a promotion begins, which servers it leaves alone. @param active those of them that take writes */
-export function leaveSteps(node: string, far: readonly string[], active: readonly string[]): readonly Step[] {
-  if (far.length === 0) return [];
-  const cannot = `An operator on the side of ${node} cannot reach ${someNodes(far)}.`;
+/**
+ * Returns a step that only reports, before a promotion begins, which servers it cannot reach and so leaves unchanged.
+ * @param unreachable the nodes on the other side of the cut
+ * @param active the unreachable nodes that accept writes
+ */
+export function leaveSteps(node: string, unreachable: readonly string[], active: readonly string[]): readonly Step[] {
+  if (unreachable.length === 0) return [];
+  const cannot = `An operator on the side of ${node} cannot reach ${someNodes(unreachable)}.`;
   const effect = `${someNodes(active)} ${plural(active.length, 'keeps its role', 'keep their roles')}, so the promotion causes split brain.`;
-  const words = active.length === 0 ? cannot : `${cannot} ${effect}`;
-  return [procedureStep('beyond-cut', `Leave ${someNodes(far)} beyond the cut`, () => Promise.resolve(words))];
+  const message = active.length === 0 ? cannot : `${cannot} ${effect}`;
+  return [
+    procedureStep('beyond-cut', `Leave ${someNodes(unreachable)} beyond the cut`, () => Promise.resolve(message)),
+  ];
 }

@@ -3,20 +3,20 @@ import type { NodeAccess } from '../../engines/node-access.ts';
 import type { Recipe } from './recipe.ts';
 
 /**
- * The ids of the databases in which the files of a node make it take writes when it starts. Null if they cannot be
- * read.
+ * Reads a node's files to predict in which databases it will accept writes as soon as it starts. Returns the ids of
+ * those databases, or null if the files cannot be read.
  */
 export async function activeByFiles(
   engine: Pick<NodeAccess, 'copyFrom'>,
   recipe: Pick<Recipe, 'startsActive'>,
-  id: string,
+  containerId: string,
 ): Promise<readonly string[] | null> {
-  const file = async (path: string) => {
-    const bytes = await engine.copyFrom(id, path);
+  const readFile = async (path: string) => {
+    const bytes = await engine.copyFrom(containerId, path);
     return bytes === null ? null : new TextDecoder().decode(bytes);
   };
   try {
-    return (await recipe.startsActive?.(file)) ?? [];
+    return (await recipe.startsActive?.(readFile)) ?? [];
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return null;

@@ -6,37 +6,37 @@ import { replicaOn } from './promote-by-hand.ts';
 import type { NodeActionRequest } from './lab.ts';
 
 /**
- * The steps around those with which a product makes an old primary refuse writes. In between, no other node can reach
- * it.
+ * The steps that surround the demotion of an old primary. The recipe makes it refuse writes between `wake` and
+ * `reconnect`, while no other node can reach it.
  */
 export interface Apart {
-  /** Disconnect the node, and let it run. */
+  /** Steps that disconnect the node, and then start or resume it. */
   readonly wake: readonly Step[];
   readonly reconnect: Step;
-  /** Its servers are started by `wake`, so they do not respond at once. */
+  /** True if `wake` starts the node's servers, so they do not respond at once. */
   readonly starts: boolean;
 }
 
 /**
- * How to bring back an old primary that is stopped, paused or disconnected, without clients reaching it in that role.
- * Null for any other node.
- * @param file makes its servers start without taking writes. A paused node is then killed and started, so that it
- *   commits nothing that clients have sent meanwhile. Without it, a paused node is resumed, because nothing says that
- *   its writes are on disk.
- * @param isDown the node runs, but its server is stopped, and can only be started as it was
+ * Plans how to bring back an old primary that is stopped, paused or disconnected, without clients reaching it while it
+ * still accepts writes. Returns null for any other node.
+ * @param file a file that makes the node's servers start without accepting writes. If it is given, a paused node is
+ *   killed and started, so that it commits nothing that clients have sent meanwhile. Otherwise a paused node is
+ *   resumed, because its writes may not be on disk.
+ * @param isDown the node is running, but its server is stopped and can only be started in its old role
  */
 export function apart(
-  asked: NodeActionRequest,
+  request: NodeActionRequest,
   databases: readonly (DatabaseView | undefined)[],
   { file, isDown = false }: { readonly file?: StartFile; readonly isDown?: boolean } = {},
 ): Apart | null {
-  const { node } = asked;
-  const seen = viewOf(asked).nodes.find(({ name }) => name === node);
+  const { node } = request;
+  const nodeView = viewOf(request).nodes.find(({ name }) => name === node);
   const mayLead = databases.flatMap((one) => replicaOn(one, node) ?? []).some((one) => returnsLeading(one) !== false);
-  if (seen === undefined || !mayLead) return null;
-  const { state, cut, addresses } = seen;
+  if (nodeView === undefined || !mayLead) return null;
+  const { state, cut, addresses } = nodeView;
   if (state !== 'stopped' && state !== 'paused' && !(state === 'running' && (cut || isDown))) return null;
-  const step = (action: StepOf<'node'>['action'], title: string, more: Partial<StepOf<'node'>> = {}): Step => ({
+  const step = (action: StepOf<'node'>['action'], title: string, overrides: Partial<StepOf<'node'>> = {}): Step => ({
     kind: 'node',
     id: `${action}-node`,
     title,
@@ -44,10 +44,10 @@ export function apart(
     node,
     action,
     addresses,
-    ...more,
+    ...overrides,
   });
   const starts = state === 'stopped' || (state === 'paused' && file !== undefined);
-  // Without the file it still takes writes, so after a failure it must not stay awake.
+  // Without the start file the woken node still accepts writes, so these steps are undone if the run fails.
   const undoneBy = (undo: NonNullable<StepOf<'node'>['undo']>) => (file === undefined ? { undo } : {});
   const isConnected = addresses.some(({ connected }) => connected);
   return {
@@ -58,7 +58,7 @@ export function apart(
       ...(starts ? [step('start', `Start ${node}`, file === undefined ? undoneBy('stop') : { file })] : []),
     ],
     reconnect: step('reconnect', `Reconnect ${node}`, {
-      // As released.
+      // The id differs from the action's name for compatibility with released versions.
       id: 'restore-node',
       addresses: addresses.map((one) => ({ ...one, connected: false })),
     }),

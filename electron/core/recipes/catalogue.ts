@@ -5,49 +5,53 @@ import type { Recipe } from './recipe.ts';
 
 /** The recipes that can be deployed by name. A `Map` is a catalogue of recipes that are all compiled in. */
 export interface Catalogue<R = Recipe> {
-  /** The recipe that a new lab gets. That of an existing lab is {@link recipeOf}. */
+  /** Returns the recipe that a new lab gets. For an existing lab, use {@link getLabRecipe}. */
   get(name: string): R | undefined;
   keys(): Iterable<string>;
-  /** Reads all folders, which `get` and `keys` avoid. */
+  /** Lists all recipes. Unlike `get` and `keys`, this reads every recipe folder. */
   values(): Iterable<R>;
   readonly folders?: RecipeFolders | undefined;
-  /** The folder at which paths of recipes begin; see {@link beside}. */
+  /** The directory against which relative recipe paths are resolved; see {@link withBaseDirectory}. */
   readonly base?: string;
 }
 
-/** The networks of a lab, as an engine, a plan or a snapshot has them. They carry its recipe if that is a folder. */
+/**
+ * The networks of a lab, from an engine, a plan or a snapshot. If the lab was deployed from a recipe folder, their
+ * labels contain that recipe.
+ */
 export type Carriers = readonly { readonly labels: Readonly<Record<string, string>> }[];
 
-/** The recipes that are folders. They have versions, which are named by their hashes. */
+/** Access to recipes that are defined by folders. Each version of a folder is identified by the hash of its files. */
 export interface RecipeFolders {
   /**
-   * @throws LabError 'source/unreadable' if neither these networks nor this machine have it in a form that can be read
+   * Returns one version of a recipe folder.
+   * @throws LabError 'source/unreadable' if neither the networks' labels nor this machine have a readable copy of it
    */
-  withHash(name: string, hash: string, carriers: Carriers): Recipe;
+  withHash(name: string, hash: string, networks: Carriers): Recipe;
   /**
-   * What a folder contains now. Runs nothing.
+   * Loads the current contents of a recipe folder, without running anything.
    * @param path absolute
-   * @throws LabError 'input/invalid' with all its mistakes
+   * @throws LabError 'input/invalid' with all its validation errors
    */
   inFolder(path: string): Recipe;
   /**
    * @throws LabError 'input/unapproved' unless the user has agreed that these nodes are created, and their image is
    *   built
    */
-  refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: Carriers): Promise<void>;
+  refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], networks: Carriers): Promise<void>;
 }
 
-/** What names a recipe in a lab, a snapshot or a walkthrough. */
-type Named = Pick<RequestInput, 'recipe' | 'recipeVersion'>;
+/** The fields that identify a recipe in a lab, a snapshot or a walkthrough. */
+type RecipeReference = Pick<RequestInput, 'recipe' | 'recipeVersion'>;
 
 /**
- * The recipe of a lab, in the version that it was deployed with.
+ * Returns the recipe of a lab, in the version that the lab was deployed with.
  * @param lab can be left out if this process has looked the lab up before, or the request is new
  * @throws LabError 'input/unknown' | 'source/unreadable'
  */
 export function recipeOf<R extends Pick<Recipe, 'version'>>(
   recipes: Catalogue<R>,
-  { recipe: name, recipeVersion }: Named,
+  { recipe: name, recipeVersion }: RecipeReference,
   lab: { readonly networks: Carriers } | null = null,
 ): R | Recipe {
   if (recipeVersion !== undefined && recipes.folders !== undefined)
@@ -58,26 +62,31 @@ export function recipeOf<R extends Pick<Recipe, 'version'>>(
   throw new LabError('input/unknown', `There is no recipe "${name}".`, { field: 'recipe' });
 }
 
-/** {@link recipeOf} for what also works without the recipe. */
+/**
+ * Like {@link getLabRecipe}, but returns undefined instead of throwing. For callers that also work without the recipe.
+ */
 export function knownRecipeOf<R extends Pick<Recipe, 'version'>>(
-  ...asked: Parameters<typeof recipeOf<R>>
+  ...args: Parameters<typeof recipeOf<R>>
 ): R | Recipe | undefined {
   try {
-    return recipeOf(...asked);
+    return recipeOf(...args);
   } catch (error) {
     if (error instanceof LabError) return undefined;
     throw error;
   }
 }
 
-/** The catalogue for reading one file in this folder, which can name a recipe as `./folder`. */
+/**
+ * Returns a view of the catalogue for reading one file in the directory `base`. That file can refer to a recipe as
+ * `./folder`.
+ */
 export function beside<R>(recipes: Catalogue<R>, base: string): Catalogue<R> {
-  let all: readonly R[] | undefined;
+  let cached: readonly R[] | undefined;
   return {
     get: (name) => recipes.get(name),
     keys: () => recipes.keys(),
-    // A walkthrough asks for each of its lines.
-    values: () => (all ??= [...recipes.values()]),
+    // Cached, because a walkthrough calls this for each of its lines.
+    values: () => (cached ??= [...recipes.values()]),
     folders: recipes.folders,
     base,
   };

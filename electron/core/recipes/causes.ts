@@ -7,23 +7,24 @@ import { readEnd } from '../../engines/nodes/read-file.ts';
 import { readLines, type LogFile } from './log-file.ts';
 
 /**
- * A cause that a product recognises by an error: by the product's own words, or by the reason of an error that Quorate
- * has worded. A test has to follow its advice on a real lab.
+ * A known cause of an error, with advice on repairing it. It is matched either by a pattern in the product's own
+ * message, or by the `reason` of an error that Quorate raised. Each cause needs a test that follows its advice on a
+ * real lab.
  */
 export type KnownCause =
   | { readonly pattern: RegExp; advice(match: RegExpExecArray): Advice }
   | { readonly reason: ErrorReason; advice(): Advice };
 
 /**
- * What a warning says instead of a repair that might do harm.
- * @param more what can be tried all the same, in sentences
+ * The advice of a warning whose cause is unknown, where suggesting a repair might do harm.
+ * @param suggestions sentences about what the user can still try
  */
-export const unknownCause = (more = ''): Advice => ({
-  fix: `The cause is not known. ${more}`.trimEnd(),
+export const unknownCause = (suggestions = ''): Advice => ({
+  fix: `The cause is not known. ${suggestions}`.trimEnd(),
   isCauseUnknown: true,
 });
 
-/** The advice of the first cause that matches the error, with the error itself. */
+/** Returns the advice of the first known cause that matches the quoted error, together with the quote. */
 export function explain(quote: Quote | null, known: readonly KnownCause[], reason?: ErrorReason): Advice {
   if (quote === null) return unknownCause();
   for (const cause of known) {
@@ -37,9 +38,12 @@ export function explain(quote: Quote | null, known: readonly KnownCause[], reaso
   return { ...unknownCause(), quote };
 }
 
+/** Converts a log line into a quote that a warning can show. */
 export const quoteOf = ({ node, text, file, at }: LogLine): Quote => ({ node, text, log: { file, at } });
 
-/** The lines in the last 16 KiB of a log, as Logs shows them. Null if it cannot be read. */
+/**
+ * Reads the lines in the last 16 KiB of a log, parsed as on the Logs screen. Returns null if the log cannot be read.
+ */
 export async function lastLines(sockets: NodeSockets, node: string, log: LogFile): Promise<readonly LogLine[] | null> {
   const text = await readEnd(sockets, log.path, log.owner);
   return text === null ? null : readLines(text, log, { node, before: null, changedAt: Date.now() });

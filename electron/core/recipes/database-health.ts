@@ -6,7 +6,10 @@ import type { Quorum } from '../../../shared/model/quorum.ts';
 import { plural } from '../../../shared/text/sentences.ts';
 import { afterLeaving } from '../../../shared/verdict/resizing.ts';
 
-/** Null if exactly one responding server leads. */
+/**
+ * A wait condition, like the other `check…` functions here: returns what is still missing as text, or null once it is
+ * met. This one is met when exactly one responding server is the leader.
+ */
 export function missingLeader(database: DatabaseView): string | null {
   const leading = database.replicas.filter((replica) => replica.answers && replica.leads === true);
   if (leading.length === 1) return null;
@@ -15,7 +18,10 @@ export function missingLeader(database: DatabaseView): string | null {
     : `${database.short}: ${leading.map(({ node }) => node).join(' and ')} both claim to lead`;
 }
 
-/** Null if no database lists the node, and each has a leader. */
+/**
+ * Wait condition: returns null once no database lists the node as a member and each has a leader, otherwise what is
+ * missing.
+ */
 export function missingVoteRemoval(view: LabView, node: string): string | null {
   for (const database of view.databases) {
     if (quorumOf(database).members.includes(node)) return `${database.short} still lists ${node}`;
@@ -25,7 +31,7 @@ export function missingVoteRemoval(view: LabView, node: string): string | null {
   return null;
 }
 
-/** Null if the product lists exactly these nodes as members. */
+/** Wait condition: returns null once the product lists exactly these nodes as members, otherwise the difference. */
 export function missingMembership(view: LabView, nodes: readonly string[]): string | null {
   const names = new Set(view.members.map(({ name }) => name));
   const missing = nodes.filter((node) => !names.has(node));
@@ -35,46 +41,50 @@ export function missingMembership(view: LabView, nodes: readonly string[]): stri
 }
 
 /**
- * Null if the product lists this node as a member with a role and this status, e.g. `ONLINE`. A join only waits for
- * this, because it can succeed while another member is down.
+ * Wait condition: returns null once the product lists this node as a member with a role and this status, e.g. `ONLINE`.
+ * A join checks only the new node, because it can succeed while another member is down.
  */
-export function missingJoin(view: LabView, node: string, word: string): string | null {
+export function missingJoin(view: LabView, node: string, expectedStatus: string): string | null {
   const member = view.members.find(({ name }) => name === node);
   if (member === undefined) return `${node} is not a member yet`;
   if (member.role === 'PENDING') return `${node} has no role yet`;
   if (!member.answers || member.status === null) return `status of ${node} unknown`;
-  return member.status === word ? null : `${node} is not ${word} yet${reason(view, node)}`;
+  return member.status === expectedStatus
+    ? null
+    : `${node} is not ${expectedStatus} yet${describeContainerState(view, node)}`;
 }
 
-/** Null if the product responds, and all members have this status, e.g. `ONLINE`. */
-export function missingStatus(view: LabView, word: string): string | null {
+/** Wait condition: returns null once the product responds and all members have this status, e.g. `ONLINE`. */
+export function missingStatus(view: LabView, expectedStatus: string): string | null {
   if (view.members.some(({ answers }) => !answers)) return 'status of the members unknown';
-  const away = view.members.filter(({ status }) => status !== word);
-  if (away.length === 0) return null;
-  return `not ${word}: ${away.map(({ name, status }) => `${name} ${status ?? '(unknown)'}${reason(view, name)}`).join(', ')}`;
+  const mismatched = view.members.filter(({ status }) => status !== expectedStatus);
+  if (mismatched.length === 0) return null;
+  return `not ${expectedStatus}: ${mismatched.map(({ name, status }) => `${name} ${status ?? '(unknown)'}${describeContainerState(view, name)}`).join(', ')}`;
 }
 
-/** Why the product cannot reach a member, if the reason is the state of its container. */
-function reason({ nodes }: LabView, name: string): string {
+/**
+ * Returns a suffix such as ` (paused)` if the state of a member's container explains why the product cannot reach it.
+ */
+function describeContainerState({ nodes }: LabView, name: string): string {
   const node = nodes.find((one) => one.name === name);
   if (node === undefined || (node.state === 'running' && !node.cut)) return '';
   return node.cut ? ' (disconnected from its networks)' : ` (${node.state})`;
 }
 
 /**
- * Ids of the Raft servers that a database lists for a node. Usually this is one. After a server was recreated, the old
- * one is still listed with the same address, so `cluster/kick` needs the id.
- * @param which `old`: without the server that is running there
+ * Lists the ids of the Raft servers that a database has registered for a node. Usually there is one. After a server was
+ * recreated, the old one is still listed with the same address, so `cluster/kick` needs the id.
+ * @param scope `old` leaves out the server that is running there
  */
-export function serversOn(database: DatabaseView, node: string, which: 'all' | 'old'): readonly string[] {
+export function serversOn(database: DatabaseView, node: string, scope: 'all' | 'old'): readonly string[] {
   const { leader } = quorumOf(database);
-  const telling = database.replicas.filter(
+  const informedReplicas = database.replicas.filter(
     ({ answers, servers, foreign }) => answers && servers.length > 0 && foreign !== true,
   );
-  const list = telling.find((replica) => replica.node === leader) ?? telling[0];
-  const own = database.replicas.find((replica) => replica.node === node && replica.answers)?.serverId;
-  return (list?.servers ?? [])
-    .filter((server) => server.node === node && (which === 'all' || server.id !== own))
+  const source = informedReplicas.find((replica) => replica.node === leader) ?? informedReplicas[0];
+  const runningServerId = database.replicas.find((replica) => replica.node === node && replica.answers)?.serverId;
+  return (source?.servers ?? [])
+    .filter((server) => server.node === node && (scope === 'all' || server.id !== runningServerId))
     .map(({ id }) => id);
 }
 
@@ -83,14 +93,14 @@ export function serversOn(database: DatabaseView, node: string, which: 'all' | '
  * servers count.
  * @throws LabError 'input/invalid' with field `node`
  */
-export function refuseQuorumLoss(view: LabView, node: string, ids: readonly string[]): void {
+export function refuseQuorumLoss(view: LabView, node: string, databaseIds: readonly string[]): void {
   if (view.nodes.length <= 1) {
     throw new LabError('input/invalid', `${node} is the only node.`, {
       field: 'node',
       fix: `Destroy ${view.name} instead.`,
     });
   }
-  for (const database of view.databases.filter(({ id }) => ids.includes(id))) {
+  for (const database of view.databases.filter(({ id }) => databaseIds.includes(id))) {
     const quorum = quorumOf(database);
     refuseIfUnknown(database, quorum, node);
     if (!quorum.members.includes(node)) continue;
@@ -128,7 +138,10 @@ export function refuseQuorumLoss(view: LabView, node: string, ids: readonly stri
   }
 }
 
-/** A voter that has not responded yet is no reason to say that there is no leader or no majority. */
+/**
+ * Refuses the removal while responses are outstanding. A voter that has not responded yet must not be reported as a
+ * missing leader or majority.
+ */
 function refuseIfUnknown({ short }: DatabaseView, { state, asking, members }: Quorum, node: string): void {
   if (!asking && (state !== 'unknown' || !members.includes(node))) return;
   throw new LabError('input/invalid', `No response yet from ${short}. Without it, ${node} cannot be removed.`, {

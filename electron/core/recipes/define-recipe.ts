@@ -6,15 +6,15 @@ import type { Recipe } from './recipe.ts';
 import { upgradeAction } from './upgrade.ts';
 import { versionParameter } from './versions.ts';
 
-type Optional = 'actions' | 'addMember' | 'removeMember';
+type OptionalKey = 'actions' | 'addMember' | 'removeMember';
 
 /**
- * A recipe as it is written. It gets the settings, the action and the steps that follow from `versions` and `disk`.
- * Only with `info.canResize` does it need plans for members.
+ * Completes a recipe definition: adds the settings, the upgrade action and the node setup steps that follow from
+ * `versions` and `disk`. `addMember` and `removeMember` are only required if `info.canResize` is set.
  */
 export function defineRecipe(
-  recipe: Omit<Recipe, 'info' | Optional> &
-    Partial<Pick<Recipe, Optional>> & { readonly info: Omit<RecipeInfo, 'actions'> },
+  recipe: Omit<Recipe, 'info' | OptionalKey> &
+    Partial<Pick<Recipe, OptionalKey>> & { readonly info: Omit<RecipeInfo, 'actions'> },
 ): Recipe {
   const { info, versions, disk } = recipe;
   const refuse = (): never => {

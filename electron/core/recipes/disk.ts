@@ -9,29 +9,29 @@ import type { Leaving } from './lab.ts';
 /** Where the servers of a node keep their data. The key `disk` of a recipe. */
 export interface Disk {
   readonly parts: readonly DiskPart[];
-  /** Why no part has `writtenBy`, without a full stop. */
+  /** The reason why only a wipe can be simulated, if no part has `writtenBy`. Without a full stop. */
   readonly whyNotReal?: string;
-  /** The guard for what a node stores outside its databases. */
+  /** Returns guard steps for the data that a node stores outside its databases, to run before its disk is wiped. */
   beforeWipe?(lab: Lab & Leaving, consent: Consent): readonly Step[];
 }
 
 /** The data of one server. */
 export interface DiskPart {
   readonly folders: readonly string[];
-  /** Their owner. Null for root. */
+  /** The user who owns the folders, or null for root. */
   readonly user: string | null;
   /**
-   * The server's program, as a path or on the PATH. Only if it changes these files with `write`, and syncs them with
-   * `fsync` or `fdatasync`.
+   * The server's program, as a path or a name on the PATH. Disk faults are injected into it, so set this only if it
+   * changes these files with `write`, and syncs them with `fsync` or `fdatasync`.
    */
   readonly writtenBy?: string;
 }
 
-/** Whether it can have other faults than a wipe. */
+/** Whether the disk supports injected faults (slow, full, failing) in addition to a wipe. */
 export const canFail = (disk: Disk | undefined): boolean =>
   disk?.parts.some(({ writtenBy }) => writtenBy !== undefined) === true;
 
-/** The setting of a deploy. */
+/** The deploy setting that enables disk faults. */
 export const diskFaultsParameter: Parameter = {
   key: diskFaultsKey,
   title: 'Faults of disks',
@@ -42,7 +42,10 @@ export const diskFaultsParameter: Parameter = {
 
 export const hasDiskFaults = ({ settings }: Pick<LabRequest, 'settings'>): boolean => settings[diskFaultsKey] === true;
 
-/** Makes each later start of the servers go through `with-faults`. They can be repeated. */
+/**
+ * Returns idempotent commands that make each later start of the servers go through the fault-injecting wrapper
+ * `with-faults`.
+ */
 export const installFaults = ({ parts }: Disk, node: string): readonly NodeCommand[] =>
   parts.flatMap(({ writtenBy, folders }) =>
     writtenBy === undefined ? [] : [on(node, 'with-faults', '--install', writtenBy, ...folders)],

@@ -1,21 +1,27 @@
 import type { Message } from '../../../shared/model/capture.ts';
 
-/** What a port means in the captures of a recipe. TLS needs no mention: it is recognised in the packets. */
+/**
+ * A port that a recipe's product uses, and how to decode its traffic in packet captures. TLS need not be declared: it
+ * is recognised in the packets.
+ */
 export interface KnownPort {
   readonly transport: 'TCP' | 'UDP';
   readonly port: number;
   /** E.g. `NB Raft`. */
   readonly name: string;
-  /** The product encrypts it in its own way. */
+  /** Set if the product encrypts this traffic with its own scheme instead of TLS. */
   readonly encrypted?: true;
   /** Makes a reader for one direction of a TCP connection. */
   readonly messages?: () => MessageReader;
-  /** For a tunnel: describes the header of a datagram, and returns the Ethernet frame in it. Null if it has none. */
+  /**
+   * For a tunnel: describes the header of a datagram, and returns the Ethernet frame in it. Returns null if it contains
+   * no frame.
+   */
   readonly unwrap?: (payload: Buffer) => { readonly text: string; readonly frame: Buffer } | null;
 }
 
 /** Reads a stream that can begin in the middle of a message. It skips what it cannot read, and never throws. */
 export interface MessageReader {
-  /** The messages that end in these bytes. */
+  /** Consumes the next bytes of the stream, and returns the messages that they complete. */
   push(bytes: Buffer): readonly Message[];
 }

@@ -19,7 +19,7 @@ export interface NodeAddresses<R extends string = string> {
   readonly address: Readonly<Record<R, string>>;
 }
 
-/** The addresses of a node, by its name, e.g. `node-2`. */
+/** Returns the addresses of the node with this name, e.g. `node-2`. */
 export function placeOf<R extends string>(node: string, subnets: Subnets<R>): NodeAddresses<R> {
   const number = Number(node.replace('node-', ''));
   const addresses = Object.entries<string>(subnets).map(([role, prefix]) => [role, `${prefix}.${10 + number}`]);
@@ -27,8 +27,8 @@ export function placeOf<R extends string>(node: string, subnets: Subnets<R>): No
 }
 
 /**
- * The nodes that a deploy has to set up. All containers are created before the first one is started. So if one has ever
- * run, the others exist, too, and a missing one was removed on purpose.
+ * Lists the nodes that a deploy has to set up. All containers are created before the first one is started. So if one
+ * has ever run, the others exist, too, and a missing one was removed on purpose.
  */
 export function requestedNodes(request: LabRequest, found: Found): readonly string[] {
   const existing = found.nodes.map((node) => node.node);
@@ -37,7 +37,10 @@ export function requestedNodes(request: LabRequest, found: Found): readonly stri
   return [...new Set([...existing, ...requested])].toSorted(compareNames);
 }
 
-/** @throws LabError 'source/silent' if the lab was not observed, so its members are unknown */
+/**
+ * Returns the observed view of a lab.
+ * @throws LabError 'source/silent' if the lab was not observed, so its members are unknown
+ */
 export function viewOf({ view }: LabNow): LabView {
   if (view !== null) return view;
   throw new LabError('source/silent', 'The members of the lab are unknown, because no node is running.');
@@ -71,7 +74,7 @@ export function imageAndNetworkSteps(
 
 /** What all nodes of a recipe have in common. */
 export interface NodeKind {
-  /** Name in the engine. */
+  /** The image's tag in the engine. */
   readonly image: string;
   readonly networks: readonly NetworkRole[];
   readonly needs: readonly Need[];
@@ -80,38 +83,38 @@ export interface NodeKind {
   /** Maximum number of processes and threads. */
   readonly pids: number;
   readonly environment?: (place: NodeAddresses) => Readonly<Record<string, string>>;
-  /** The host name of a node, and the other names that it knows. */
+  /** Returns the host name of a node, and its entries for /etc/hosts. */
   readonly names?: (place: NodeAddresses) => Pick<NodeSpec, 'hostname' | 'hosts'>;
-  /** A folder that is kept in a volume, so that the container can be replaced by one with another image. */
+  /** A folder that is stored in a volume, so that the container can be replaced by one with another image. */
   readonly data?: string;
-  /** New containers use the existing volumes. */
+  /** If true, new containers reuse the existing volumes. */
   readonly takesOver?: boolean;
-  /** In addition to those that every node has. */
+  /** Labels in addition to those that every node has. */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
 /**
- * Creates the missing containers of these nodes, and starts all.
+ * Builds a step that creates the missing containers of these nodes, and starts all of them.
  * @param first short name of a node that is started before the others
  */
 export function nodesStep(
   request: LabRequest,
-  places: readonly NodeAddresses[],
+  nodes: readonly NodeAddresses[],
   kind: NodeKind,
   first?: string,
 ): StepOf<'nodes'> {
-  const one = places.length === 1 ? places[0] : undefined;
+  const onlyNode = nodes.length === 1 ? nodes[0] : undefined;
   return {
     kind: 'nodes',
-    id: one === undefined ? 'nodes' : `nodes:${one.node}`,
-    title: one === undefined ? `Start ${places.length} nodes` : `Start ${one.node}`,
-    timeout: Math.max(120_000, places.length * 12_000),
-    nodes: places.map((place) => nodeSpec(request, place, kind)),
+    id: onlyNode === undefined ? 'nodes' : `nodes:${onlyNode.node}`,
+    title: onlyNode === undefined ? `Start ${nodes.length} nodes` : `Start ${onlyNode.node}`,
+    timeout: Math.max(120_000, nodes.length * 12_000),
+    nodes: nodes.map((place) => nodeSpec(request, place, kind)),
     ...(first === undefined ? {} : { first }),
   };
 }
 
-/** The container of a node. */
+/** Builds the specification of a node's container. */
 export function nodeSpec(request: LabRequest, place: NodeAddresses, kind: NodeKind): NodeSpec {
   const networks = kind.networks.map(({ role }) => ({
     name: `${request.name}-${role}`,

@@ -13,7 +13,7 @@ export interface Lab<R extends string = string> extends LabNow {
   readonly otherImages?: ReadonlyMap<string, string>;
 }
 
-/** What exists of a lab. */
+/** The current state of a lab. */
 export interface LabNow {
   /** Its containers and networks. */
   readonly found: Found;
@@ -21,19 +21,22 @@ export interface LabNow {
   readonly view: LabView | null;
 }
 
-/** An action that was started on a lab. */
+/** The input for planning an action that the user has started on a lab. */
 export interface ActionRequest extends Lab {
   /** The node it was started on; null for an action of the whole lab. */
   readonly node: string | null;
-  /** Complete, and valid for the action's parameters. */
+  /** The action's settings: complete, and validated against its parameters. */
   readonly settings: Readonly<Record<string, Setting>>;
   /** Tag of `Recipe.upgrade.image`, if the recipe has one. */
   readonly nextImage?: string;
   /** Nodes whose containers already have that image. */
   readonly upgraded?: readonly string[];
-  /** This is a retry: the plan leaves out what the first attempt has done. */
+  /** Set on a retry: the plan then leaves out what the first attempt has done. */
   readonly again?: true;
-  /** What `RecipeAction.givesUp` said before an earlier attempt, which has passed its checks. */
+  /**
+   * The nodes that `RecipeAction.listDeletedNodes` returned for an earlier attempt, which passed its checks and was
+   * interrupted.
+   */
   readonly gaveUp?: readonly string[];
 }
 
@@ -42,11 +45,11 @@ export interface NodeActionRequest extends ActionRequest {
   readonly node: string;
 }
 
-/** A node that is to leave its lab. */
+/** A request to remove a node from its lab. */
 export interface Leaving {
   readonly node: string;
-  /** Also if the node does not respond, or its data would be lost. */
+  /** Remove the node even if it does not respond, or its data would be lost. */
   readonly force: boolean;
-  /** A new node with its name follows at once. */
+  /** Set if a new node with the same name is added right afterwards. */
   readonly isReplaced?: true;
 }

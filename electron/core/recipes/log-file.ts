@@ -3,9 +3,9 @@ import type { LogLevel, LogLine } from '../../../shared/model/logs.ts';
 
 /** A log that the nodes of a recipe can have. */
 export interface LogFile {
-  /** What users choose it by, e.g. `ovn-northd`. */
+  /** The name by which users select the log, e.g. `ovn-northd`. */
   readonly name: string;
-  /** Absolute, and not a link: an engine does not follow those in a stopped node. */
+  /** An absolute path. It must not be a symbolic link, which an engine does not follow in a stopped node. */
   readonly path: string;
   /** Set if only this user may read it in a running node. */
   readonly owner?: string;
@@ -15,29 +15,33 @@ export interface LogFile {
 /** How a product writes its lines. Nodes have the time zone UTC. */
 export interface LogFormat {
   /**
-   * Matches the start of a line up to the end of its time, which is the first group: ISO 8601, also with a space, or
-   * `Dec 26 03:10:36.614`.
+   * Matches the start of a line up to the end of its timestamp, which is the first group: ISO 8601 (with `T` or a
+   * space), or `Dec 26 03:10:36.614`.
    */
   readonly time?: RegExp;
   /**
-   * Finds the product's word for the level in the rest of the line, as its first group. A line without one is `info`.
+   * Matches the product's name for the log level in the rest of the line, as its first group. A line without one is
+   * `info`.
    */
   readonly level?: RegExp;
-  /** Words that are not `info`, in lower case. `same`: the line belongs to the one before it. */
+  /**
+   * Maps level names other than `info`, in lower case, to levels. `same` means that the line continues the one before
+   * it.
+   */
   readonly levels?: Readonly<Record<string, LogLevel | 'same'>>;
 }
 
-/** The time and level of a line, which one without its own takes from the line before. */
+/** The time and level of a line. A line that has none of its own inherits them from the line before. */
 export type LogMark = Pick<LogLine, 'at' | 'level'>;
 
-/** Most characters of a line. */
-const longest = 4000;
+/** Longer lines are truncated. */
+const maxLineLength = 4000;
 
 /**
  * Parses whole lines of a log.
- * @param before the line before them, if it is known
- * @param changedAt when the file was last changed. It gives a year to times without one, and a place to a file without
- *   times
+ * @param before the time and level of the preceding line, if known
+ * @param changedAt when the file was last changed. It supplies the year for timestamps without one, and the time for a
+ *   file without timestamps
  */
 export function readLines(
   text: string,
@@ -47,32 +51,37 @@ export function readLines(
   const parsed = text
     .split('\n')
     .filter((line) => line.trim() !== '')
-    .map((whole) => {
-      const line = whole.length > longest ? `${whole.slice(0, longest)}…` : whole.trimEnd();
+    .map((rawLine) => {
+      const line = rawLine.length > maxLineLength ? `${rawLine.slice(0, maxLineLength)}…` : rawLine.trimEnd();
       const [start = '', time = ''] = format.time?.exec(line) ?? [];
-      const at = timeOf(time, changedAt);
+      const at = parseTimestamp(time, changedAt);
       return { at, text: at === null ? line : line.slice(start.length) };
     });
   const first: LogMark = { level: 'info', at: parsed.find(({ at }) => at !== null)?.at ?? changedAt };
   let last = format.time === undefined ? first : (before ?? first);
   return parsed.map(({ at, text: rest }): LogLine => {
-    const word = format.level?.exec(rest)?.[1]?.toLowerCase() ?? '';
-    const own = at === null ? 'same' : Object.hasOwn(format.levels ?? {}, word) ? format.levels?.[word] : 'info';
-    last = { at: at ?? last.at, level: own === 'same' || own === undefined ? last.level : own };
+    const levelName = format.level?.exec(rest)?.[1]?.toLowerCase() ?? '';
+    const ownLevel =
+      at === null ? 'same' : Object.hasOwn(format.levels ?? {}, levelName) ? format.levels?.[levelName] : 'info';
+    last = { at: at ?? last.at, level: ownLevel === 'same' || ownLevel === undefined ? last.level : ownLevel };
     return { at: last.at, ...(at === null ? { untimed: true } : {}), node, file, level: last.level, text: rest };
   });
 }
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-const day = 24 * 3600_000;
+const dayMs = 24 * 3600_000;
 
-function timeOf(text: string, changedAt: Millis): Millis | null {
+/**
+ * Parses a timestamp, or returns null. One without a year gets the latest year that puts it at most a day after
+ * `changedAt`.
+ */
+function parseTimestamp(text: string, changedAt: Millis): Millis | null {
   const [, month = '', date = '', clock = ''] = /^([A-Z][a-z]{2}) +(\d+) ([\d:.]+)$/.exec(text) ?? [];
   const inYear = (year: number) =>
     Date.parse(`${year}-${String(months.indexOf(month) + 1).padStart(2, '0')}-${date.padStart(2, '0')}T${clock}Z`);
-  const year = new Date(changedAt + day).getUTCFullYear();
+  const year = new Date(changedAt + dayMs).getUTCFullYear();
   // `Date.parse` makes a date of almost any text.
   const iso = /^\d{4}-\d\d-\d\d[T ]/.test(text) ? text.replace(' ', 'T').replace(/Z?$/, 'Z') : '';
-  const at = month === '' ? Date.parse(iso) : inYear(inYear(year) > changedAt + day ? year - 1 : year);
+  const at = month === '' ? Date.parse(iso) : inYear(inYear(year) > changedAt + dayMs ? year - 1 : year);
   return Number.isNaN(at) ? null : at;
 }

@@ -15,43 +15,55 @@ export const forceParameter: Parameter = {
   default: false,
 };
 
-/** Whether an action has that setting, and so refuses to erase anything without it. */
+/** Whether an action has the `force` setting, and so refuses to erase anything without it. */
 export const hasForce = ({ parameters }: ActionInfo): boolean =>
   parameters.some(({ key }) => key === forceParameter.key);
 
-/** Whether the user accepts that writes are lost, and what else they can do. */
+/** Whether the user has accepted the loss of writes, and how they could. */
 export interface Consent {
   readonly force: boolean;
-  /** How to accept it, e.g. a command in backticks. Null if the command has no `force`. */
+  /** How to accept the loss, e.g. a command in backticks. Null if the command has no `force`. */
   readonly howToForce: string | null;
 }
 
-/** The consent for an action with {@link forceParameter}. @param settings that its command needs */
-export function consentTo(action: string, asked: ActionRequest, settings: ActionRequest['settings'] = {}): Consent {
-  const on = asked.node === null ? {} : { node: asked.node };
+/**
+ * Returns the user's consent for an action with {@link forceParameter}.
+ * @param settings other settings that the suggested command must repeat
+ */
+export function consentTo(
+  action: string,
+  actionRequest: ActionRequest,
+  settings: ActionRequest['settings'] = {},
+): Consent {
+  const target = actionRequest.node === null ? {} : { node: actionRequest.node };
   return {
-    force: asked.settings[forceParameter.key] === true,
-    howToForce: quoted(asked.request.name, { do: 'action', action, ...on, settings: { ...settings, force: true } }),
+    force: actionRequest.settings[forceParameter.key] === true,
+    howToForce: quoted(actionRequest.request.name, {
+      do: 'action',
+      action,
+      ...target,
+      settings: { ...settings, force: true },
+    }),
   };
 }
 
-/** For a command that has no `force`. */
+/** The consent for a command that has no `force`. */
 export const noConsent: Consent = { force: false, howToForce: null };
 
-/** The consent for removing or replacing a node. */
+/** Returns the user's consent for removing or replacing a node. */
 export const consentToRemove = ({ request, node, force, isReplaced }: Pick<Lab, 'request'> & Leaving): Consent => ({
   force,
   howToForce: quoted(request.name, { do: isReplaced ? 'replace-member' : 'remove-member', node, force: true }),
 });
 
 /**
- * The text of a file in a node. Null if there is none, and undefined if the engine cannot read it: that proves nothing,
- * and must not defeat `force`.
+ * Reads a text file in a node. Returns null if the file does not exist, and undefined if the engine cannot read it. A
+ * failed read proves nothing, and must not stop a forced action.
  */
 export const fileIfReadable = (operator: Operator, node: string, path: string): Promise<string | null | undefined> =>
   ifReadable(operator.file(node, path));
 
-/** The result of reading from a node, or undefined if that fails. */
+/** Awaits a read from a node, and returns undefined if it fails with a LabError. */
 export async function ifReadable<T>(reading: Promise<T>): Promise<T | undefined> {
   try {
     return await reading;

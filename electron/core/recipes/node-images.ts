@@ -4,9 +4,9 @@ import type { Images } from '../../engines/images/images.ts';
 import type { Catalogue } from './catalogue.ts';
 
 /**
- * Names of the images that are built in advance, without duplicates and in the order of their recipes. Those of folders
- * never are.
- * @param withUpgrades also the images to which nodes can be upgraded
+ * Lists the images that are built in advance, without duplicates and in the order of their recipes. Images of recipe
+ * folders are never built in advance.
+ * @param withUpgrades also list the images to which nodes can be upgraded
  */
 export function nodeImages(recipes: Catalogue, withUpgrades = false): readonly string[] {
   const compiled = [...recipes.values()].filter(({ version }) => version === undefined);
@@ -33,16 +33,16 @@ export async function makeImages(
       await build(name).catch((error: unknown) => failures.set(name, error));
   };
   await work(names.slice(0, 1));
-  const rest = names.slice(1);
-  await Promise.all([work(rest), work(rest)]);
+  const remaining = names.slice(1);
+  await Promise.all([work(remaining), work(remaining)]);
   return failures;
 }
 
 /**
- * Calls `push` with the image state of each recipe, or why one of its images could not be built: at once and after each
- * possible change. Returns a function that stops this.
+ * Calls `push` with each recipe's image state, or with the error of an image that could not be built: at once, and
+ * after each possible change. Returns a function that unsubscribes.
  * @param onEngine calls its listener at once and after each change of the engine or the recipes, and returns a function
- *   that stops this
+ *   that unsubscribes
  */
 export function watchImages(
   images: Images,
@@ -57,13 +57,13 @@ export function watchImages(
       const failures = await Promise.all([image, ...otherImages].map((name) => images.failure(name)));
       return [kind, failures.find((failure) => failure !== null) ?? (await images.state(image))] as const;
     });
-    const all = Object.fromEntries(await Promise.all(states));
+    const statesByRecipe = Object.fromEntries(await Promise.all(states));
     // Skip outdated results: a later request may finish first.
-    if (request === latest) push(all);
+    if (request === latest) push(statesByRecipe);
   };
-  const undo = [onEngine(() => void update()), images.onChange(() => void update())];
+  const unsubscribers = [onEngine(() => void update()), images.onChange(() => void update())];
   return () => {
     latest++;
-    for (const one of undo) one();
+    for (const one of unsubscribers) one();
   };
 }

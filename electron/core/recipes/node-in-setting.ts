@@ -2,8 +2,8 @@ import { resolveNode } from '../../../shared/verdict/roles.ts';
 import type { ActionRequest } from './lab.ts';
 
 /**
- * The node that a setting of an action means by its name or role.
- * @param except nodes that `follower` does not mean
+ * Resolves an action's setting, which holds the name or the role of a node, to that node's name.
+ * @param except nodes that the role `follower` must not resolve to
  * @throws LabError 'input/unknown' | 'input/invalid' with the field `settings.KEY`
  */
 export function nodeInSetting(

@@ -7,31 +7,43 @@ import type { Recipe } from './recipe.ts';
 import { hasBegun } from './upgrade.ts';
 import { versionOf } from './versions.ts';
 
-type Setup = Pick<Recipe, 'image' | 'versions' | 'disk'>;
+type SetupRecipe = Pick<Recipe, 'image' | 'versions' | 'disk'>;
 
-/** The name of the image with which the nodes of a lab are created. */
-export const imageOf = ({ image, versions }: Setup, request: Pick<Lab['request'], 'settings'>): string =>
+/** Returns the name of the image with which the nodes of a lab are created. */
+export const imageOf = ({ image, versions }: SetupRecipe, request: Pick<Lab['request'], 'settings'>): string =>
   versions !== undefined && versionOf(versions, request) === versions.other.is ? versions.other.image : image;
 
-/** Adds to a plan what the settings `version` and `diskFaults` need in new nodes, before any server starts there. */
-export function withNodeSetup(recipe: Setup, lab: Lab, steps: readonly Step[]): readonly Step[] {
-  let follows = false;
+/**
+ * Adapts a plan to the settings `version` and `diskFaults`: selects the image, and inserts a setup step after each step
+ * that starts nodes, before any server starts there.
+ */
+export function withNodeSetup(recipe: SetupRecipe, lab: Lab, steps: readonly Step[]): readonly Step[] {
+  let hasInsertedSetup = false;
   return steps.flatMap((step): readonly Step[] => {
-    const isNext = follows;
-    follows = false;
+    const followsSetup = hasInsertedSetup;
+    hasInsertedSetup = false;
     if (step.kind === 'image' && step.image === recipe.image) return [{ ...step, image: imageOf(recipe, lab.request) }];
-    if (step.kind === 'commands' && isNext) {
+    if (step.kind === 'commands' && followsSetup) {
+      // These commands must wait for the inserted setup step, so they cannot run while the nodes start.
       const later = { ...step };
       delete later.asNodesStart;
       return [later];
     }
-    const setup = step.kind === 'nodes' ? setupOf(recipe, lab, step) : null;
-    follows = setup !== null;
+    const setup = step.kind === 'nodes' ? buildSetupStep(recipe, lab, step) : null;
+    hasInsertedSetup = setup !== null;
     return setup === null ? [step] : [step, setup];
   });
 }
 
-function setupOf({ versions, disk }: Setup, { request, found, view }: Lab, step: StepOf<'nodes'>): Step | null {
+/**
+ * Builds the step that installs the disk fault wrapper and, in new nodes of a lab whose upgrade has begun, the current
+ * version. Returns null if neither is needed.
+ */
+function buildSetupStep(
+  { versions, disk }: SetupRecipe,
+  { request, found, view }: Lab,
+  step: StepOf<'nodes'>,
+): Step | null {
   const install =
     versions && versionOf(versions, request) === 'previous' && hasBegun(versions, view) ? versions : undefined;
   const isNew = (node: string) =>

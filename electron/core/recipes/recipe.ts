@@ -19,12 +19,13 @@ import type { Disk } from './disk.ts';
 import type { Versions } from './versions.ts';
 
 /**
- * A kind of lab. Plans are data: the same list of steps is run, shown before it runs, tested without an engine, and
- * exported as a script. A plan leaves out what the lab already has, so the plan of a deploy also finishes an incomplete
- * lab. `define-recipe.ts` creates one.
+ * Everything that Quorate knows about one product: how to deploy, change, observe and test a lab of it. Plans are data:
+ * the same list of steps is run, shown before it runs, tested without an engine, and exported as a script. A plan
+ * leaves out what the lab already has, so the plan of a deploy also finishes an incomplete lab. `define-recipe.ts`
+ * creates a recipe.
  */
 export interface Recipe {
-  /** What Home, the command line and lab files show. */
+  /** The description that the Home screen, the command line and lab files show. */
   readonly info: RecipeInfo;
   /**
    * If the recipe is a folder: the hash of its files. Its image is only built when a lab needs it, and a lab keeps that
@@ -47,52 +48,59 @@ export interface Recipe {
   };
   /** Refuses settings that cannot form a lab together, before anything is created. @throws LabError 'input/*' */
   check?(request: LabRequest): void;
-  /** The settings for a lab with this file of the product, e.g. a preseed. Null if it is no such file. */
+  /**
+   * Derives a lab's settings from one of the product's own configuration files, e.g. a preseed. Returns null if the
+   * text is no such file.
+   */
   settingsFrom?(text: string): LabRequest['settings'] | null;
-  /** One or more. The databases and daemons use the first. */
+  /** Returns the lab's networks, at least one. The databases and daemons use the first. */
   networks(request: LabRequest): readonly NetworkRole[];
   deploy(lab: Lab): readonly Step[];
   addMember(lab: Lab & { readonly node: string }): readonly Step[];
   removeMember(lab: Lab & Leaving): readonly Step[];
   /** What users can do with a running lab, apart from adding, removing and breaking nodes. In the order of menus. */
   readonly actions: readonly RecipeAction[];
-  /** What a drill writes to. Without it the recipe has no drills. */
+  /** How the test clients of drills write to the product. A recipe without this has no drills. */
   readonly canary?: ClientSpec;
   /**
-   * What `quorate recipe test` stages in a built-in recipe, and the client by which it judges. A folder has them in its
-   * file.
+   * The troubles that `quorate recipe test` stages for a built-in recipe, and the client whose writes show their
+   * effect. A recipe folder declares them in its file.
    */
   readonly troubles?: RecipeTroubles;
   /**
-   * How the guard compares the copies of a database without votes. Without it, every change of a primary needs `force`.
+   * Returns the comparer with which the guard checks the replicas of a database without a quorum. If it is missing,
+   * every change of a primary needs `force`.
    */
   copies?(lab: Lab): Copies;
-  /** How `quorate data` saves and loads its database. Without it, both are refused. */
+  /** How `quorate data` saves and loads the database. If this is missing, both are refused. */
   readonly data?: RecipeData;
   /** Present if a lab can start on an older version, and be upgraded. */
   readonly versions?: Versions;
-  /** Where its servers keep their data. Without it, all faults of disks are refused. */
+  /** Where the servers store their data. If this is missing, all disk faults are refused. */
   readonly disk?: Disk;
-  /** Opens the sources of status information. They are open while somebody looks at the lab, or a step waits for it. */
+  /** Starts an observer of the lab's status. It runs while somebody watches the lab, or a step waits for it. */
   observe(context: ObserveContext): Observer;
   /** The logs that its nodes can have, the most important first. */
   readonly logs?: readonly LogFile[];
-  /** What its ports mean in captures. Sequence diagrams begin with the first one that has messages. */
+  /**
+   * Returns the ports that packet captures can name and decode. Sequence diagrams begin with the first one that has
+   * messages.
+   */
   ports?(request: LabRequest): readonly KnownPort[];
-  /** Matches the names of the product's programs. Walkthroughs tell commands from sentences by them. */
+  /** Matches the names of the product's programs. Walkthroughs use it to tell commands from prose. */
   readonly programs?: RegExp;
   /** Present if blocks of SQL in walkthroughs can run. */
   readonly sql?: SqlClient;
   /** The files that a lab was deployed with, for recipes with `info.documents`. Empty if this lab has none. */
   documents?(lab: Pick<Lab, 'request' | 'subnets' | 'found'>): readonly LabDocument[];
   /**
-   * A command that waits in a node until the commands of a killed backend have ended, and prints those that are
-   * running. It fails if they take too long. Needed if such commands could disturb the next plan.
+   * Returns a command that waits in a node until the commands of a killed backend have exited, and prints those that
+   * are running. It fails if they take too long. Needed if such commands could disturb the next plan.
    */
   waitUntilIdle?(node: string): NodeCommand;
   /**
-   * For databases whose copies are promoted by hand: the ids of those that take writes as soon as this node starts,
-   * whatever the others do.
+   * For databases whose replicas are promoted manually: returns the ids of the databases in which this node accepts
+   * writes as soon as it starts, whatever the other nodes do.
    * @param file reads a file of the node; null if there is none
    */
   startsActive?(file: (path: string) => Promise<string | null>): Promise<readonly string[]>;
@@ -102,19 +110,21 @@ export interface Recipe {
    */
   readonly respondsUnformed?: true;
   /**
-   * False if the nodes of such a lab are not joined to a cluster, because the user wants to do that. Without this
-   * function they always are.
+   * Returns false if the nodes of such a lab are not joined to a cluster, because the user wants to do that. By default
+   * they are joined.
    */
   formsCluster?(request: LabRequest): boolean;
 }
 
 /** A network that nodes are connected to. */
 export interface NetworkRole {
-  /** Its label, and the end of its name, e.g. `mgmt` (databases and daemons), `underlay` (tunnels), `api`. */
+  /**
+   * The network's label and the suffix of its name, e.g. `mgmt` (databases and daemons), `underlay` (tunnels), `api`.
+   */
   readonly role: string;
   /** E.g. `Management`. */
   readonly title: string;
-  /** No route to the outside. */
+  /** True if the network has no route to the outside. */
   readonly internal: boolean;
 }
 
@@ -125,121 +135,123 @@ export interface RecipeAction {
    * Refuses settings that are wrong for any lab, before a lab is created whose file contains this action.
    * @throws LabError 'input/*'
    */
-  check?(asked: Pick<ActionRequest, 'request' | 'settings'>): void;
+  check?(request: Pick<ActionRequest, 'request' | 'settings'>): void;
   /** @throws LabError 'input/*' if the action is not possible now, before anything runs */
-  plan(asked: ActionRequest): readonly Step[];
+  plan(request: ActionRequest): readonly Step[];
   /**
-   * E.g. to start a daemon that is running, or to delete an instance if there is none. Menus leave it out then, but it
+   * Whether the action would have no effect, e.g. starting a daemon that is running. Menus then leave it out, but it
    * can still be started.
    */
-  hasNothingToDo?(asked: ActionRequest): boolean;
+  hasNothingToDo?(request: ActionRequest): boolean;
   /**
-   * Id of a database. Menus leave the action out while that has no quorum or no active copy, because its commands would
-   * fail or hang.
+   * The id of a database that the action needs. Menus leave the action out while that has no quorum or no active
+   * replica, because its commands would fail or hang.
    */
   readonly needs?: string;
-  /** It changes nothing, so it may ask nodes on both sides of a cut link. Other plans are refused if they would. */
+  /**
+   * Set if the action changes nothing, so it may query nodes on both sides of a cut link. Other plans that would do so
+   * are refused.
+   */
   readonly onlyReads?: true;
   /**
-   * For `info.warns`: what the user has to know before it runs in this lab, in whole sentences. Null if there is
-   * nothing.
+   * For `info.warns`: returns what the user has to know before the action runs in this lab, in whole sentences, or
+   * null.
    */
-  caution?(asked: ActionRequest): string | null;
+  caution?(request: ActionRequest): string | null;
   /**
-   * The nodes that it deletes at its end. If it is interrupted after its checks, `finish` plans it again, with
-   * `gaveUp`.
+   * Lists the nodes that the action deletes at its end. If it is interrupted after its checks, `finish` plans it again,
+   * with this list as `gaveUp`.
    */
-  givesUp?(asked: ActionRequest): readonly string[];
+  givesUp?(request: ActionRequest): readonly string[];
 }
 
 interface NodeAction extends Pick<RecipeAction, 'check' | 'needs'> {
   readonly info: Omit<ActionInfo, 'on'>;
-  plan(asked: NodeActionRequest): readonly Step[];
-  hasNothingToDo?(asked: NodeActionRequest): boolean;
-  readonly caution?: (asked: NodeActionRequest) => string | null;
-  readonly givesUp?: (asked: NodeActionRequest) => readonly string[];
+  plan(request: NodeActionRequest): readonly Step[];
+  hasNothingToDo?(request: NodeActionRequest): boolean;
+  readonly caution?: (request: NodeActionRequest) => string | null;
+  readonly givesUp?: (request: NodeActionRequest) => readonly string[];
 }
 
-/** An action that is started on a node. */
+/** Builds an action that is started on a node. Its callbacks get a request whose `node` is never null. */
 export function nodeAction(action: NodeAction): RecipeAction {
-  const withNode = ({ node, ...asked }: ActionRequest): NodeActionRequest => {
+  const withNode = ({ node, ...request }: ActionRequest): NodeActionRequest => {
     if (node === null) throw new LabError('internal', `${action.info.id} needs a node.`);
-    return { ...asked, node };
+    return { ...request, node };
   };
-  const { caution, givesUp, ...rest } = action;
+  const { caution, givesUp, ...otherFields } = action;
   return {
-    ...rest,
-    ...(caution && { caution: (asked) => caution(withNode(asked)) }),
-    ...(givesUp && { givesUp: (asked) => givesUp(withNode(asked)) }),
+    ...otherFields,
+    ...(caution && { caution: (request) => caution(withNode(request)) }),
+    ...(givesUp && { givesUp: (request) => givesUp(withNode(request)) }),
     info: { ...action.info, on: 'node', ...(caution && { warns: true }) },
-    plan: (asked) => action.plan(withNode(asked)),
-    hasNothingToDo: (asked) => action.hasNothingToDo?.(withNode(asked)) === true,
+    plan: (request) => action.plan(withNode(request)),
+    hasNothingToDo: (request) => action.hasNothingToDo?.(withNode(request)) === true,
   };
 }
 
-/** These actions with {@link RecipeAction.needs}. */
+/** Returns these actions with {@link RecipeAction.needs} set to a database. */
 export const needing = (database: string, actions: readonly RecipeAction[]): readonly RecipeAction[] =>
   actions.map((action) => ({ ...action, needs: database }));
 
-/** Where trials write, and how they break the database server there. The key `canary` of a recipe. */
+/** How trials write to the product, and how they break its database server. The key `canary` of a recipe. */
 export interface ClientSpec {
   /** Id in `info.databases` of the database that is written to. Its leader is the drill's target `leader`. */
   readonly database: string;
-  /** The test client on a node. */
+  /** Creates the test client for a node. */
   client(from: ClientNode): TestClient;
   /**
-   * Multiplies the delay of slow links in the client's limits and pace. For a database whose writes need many round
-   * trips. Default 1.
+   * Multiplies the delay of slow links when the client's timeouts and write rate are computed. For a database whose
+   * writes need many round trips. Default 1.
    */
   readonly linkWeight?: number;
   readonly workloads?: Workloads;
   /**
-   * How clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only drills with the same
-   * value are compared.
+   * Names the route by which clients reach the servers, if labs of this recipe differ in that, e.g. `haproxy`. Only
+   * drills with the same value are compared.
    */
   way?(request: LabRequest): string;
   /** Kills only the node's server of this database, with SIGKILL. */
   killServer(node: string): NodeCommand;
   /** Starts the killed server, and returns when it responds. Not needed if a supervisor starts it. */
   startServer?(node: string): NodeCommand;
-  /** The node that `promote` chooses, which the guard then checks. Null if it promotes none. */
+  /** Returns the node that `promote` chooses, which the guard then checks, or null if it promotes none. */
   heir?(drill: DrillRequest): string | null;
-  /**
-   * The commands an operator types after the fault, one after the other, if the product promotes no other server by
-   * itself.
-   */
+  /** The commands that an administrator types after the fault, in order, if the product has no automatic failover. */
   promote?(drill: DrillRequest): readonly NodeCommand[];
   /**
-   * The commands an operator types when the broken node is back, because it does not know that another was promoted.
-   * @param typed the commands of `promote` that were run: the broken node can still have the only active copy of a
+   * The commands that an administrator types when the broken node is back, because it does not know that another was
+   * promoted.
+   * @param typed the commands of `promote` that were run: the broken node can still have the only active replica of a
    *   database that was not promoted
    */
   rejoin?(drill: DrillRequest, typed: readonly NodeCommand[]): readonly NodeCommand[];
   /**
-   * The recipe's settings that can change after the deploy, as they are observed now. Reports of experiments name them.
+   * Returns the observed values of the recipe's settings that can change after the deploy. Reports of experiments name
+   * them.
    */
   settingsNow?(database: DatabaseView): LabRequest['settings'];
-  /** What experiments need if the product promotes no other server by itself. */
+  /** What experiments need if the product has no automatic failover. */
   readonly byHand?: ByHand;
 }
 
-/** How an experiment promotes a standby, and repairs the split afterwards, with the recipe's actions. */
+/** How an experiment uses the recipe's actions to promote a standby, and to repair the split brain afterwards. */
 export interface ByHand {
   /** Id of the action that promotes its node. */
   readonly promote: string;
-  /** The action that makes a node follow `keeper`. @param leads whether the node accepts writes, too */
+  /** Returns the action that makes a node follow `survivor`. @param leads whether the node accepts writes, too */
   follow(
     node: string,
-    keeper: string,
+    survivor: string,
     leads: boolean,
   ): { readonly action: string; readonly node: string; readonly settings?: ActionRequest['settings'] };
-  /** Ids of the actions without the setting `force` that lose nothing but what only some copies have. */
+  /** Ids of the actions that have no `force` setting, and lose only data that is missing from some replicas. */
   readonly replaceCopies: readonly string[];
-  /** Missing if copies cannot be compared without the rows of test clients. */
+  /** Computes a digest of a replica's data. Missing if replicas cannot be compared without the rows of test clients. */
   readonly digest?: Digest;
   /**
-   * Lets an old primary refuse writes while it can still be read, and the commands that end this. `follow` and `rejoin`
-   * work on it all the same.
+   * Returns the commands that make an old primary read-only (`hold`), and those that undo this (`release`). `follow`
+   * and `rejoin` still work on a held node.
    */
   readonly holdWrites?: (node: string) => {
     readonly hold: readonly NodeCommand[];
@@ -250,7 +262,7 @@ export interface ByHand {
 /** A drill that was started on a lab. */
 export interface DrillRequest extends Lab {
   readonly view: LabView;
-  /** Nodes with a copy of the canary's database, sorted by name. */
+  /** Nodes with a replica of the canary's database, sorted by name. */
   readonly nodes: readonly string[];
   /** The node to break. */
   readonly target: string;

@@ -16,21 +16,22 @@ import { replicaOn } from './promote-by-hand.ts';
 import type { NodeActionRequest } from './lab.ts';
 import { nodeAction, type RecipeAction } from './recipe.ts';
 
-/** How a product lets one node go on alone. */
+/** The product-specific part of recovering from the permanent loss of a quorum, by making one node the only voter. */
 export interface Recovery {
-  /** Ids of the databases whose copies `lacks` compares by their files, also on nodes that have ended. */
+  /** Ids of the databases whose replicas `findMissingWrites` compares by their files, even on stopped nodes. */
   readonly byFiles: readonly string[];
-  /** Ids of the databases that only have what the product makes again, e.g. locks. */
+  /** Ids of the databases that only hold data that the product recreates, e.g. locks. */
   readonly madeAgain: readonly string[];
-  copies(asked: NodeActionRequest): Copies;
+  copies(request: NodeActionRequest): Copies;
   /**
-   * Apart from checks, they run when the other members are turned off, and again if they were interrupted.
-   * @throws LabError 'input/invalid' if this node cannot do it
+   * Returns the steps that make the survivor the only voter. Checks among them run first; the others run once the lost
+   * members are turned off, and again after an interruption.
+   * @throws LabError 'input/invalid' if this node cannot be the survivor
    */
-  steps(asked: NodeActionRequest, lost: readonly string[]): readonly Step[];
+  steps(request: NodeActionRequest, lost: readonly string[]): readonly Step[];
 }
 
-/** What the action is called in every recipe. */
+/** The action's title and help, which all recipes share. */
 export const recoveryInfo = {
   id: recoverQuorumId,
   title: 'Recover the quorum with NODE',
@@ -39,7 +40,10 @@ export const recoveryInfo = {
   whichNode: 'The surviving voter that keeps its copy of the database.',
 } as const satisfies Partial<ActionInfo>;
 
-/** The other members are turned off before the survivor forms its own cluster, and deleted when that works. */
+/**
+ * Builds the action that recovers a lost quorum on one surviving node. The other members are turned off before the
+ * survivor forms its own cluster, and deleted once that works.
+ */
 export const recoverQuorum = (recovery: Recovery): RecipeAction =>
   nodeAction({
     info: {
@@ -47,56 +51,57 @@ export const recoverQuorum = (recovery: Recovery): RecipeAction =>
       parameters: [forceParameter],
       loses: 'The other members. Writes that may not have reached this node are only given up with Force.',
     },
-    givesUp: lostMembers,
-    caution: (asked) => {
-      const lost = lostMembers(asked);
+    givesUp: listLostMembers,
+    caution: (request) => {
+      const lost = listLostMembers(request);
       const [are, their] = lost.length === 1 ? ['is', 'its'] : ['are', 'their'];
-      return `${listed(lost)} ${are} deleted with ${their} data once ${asked.node} works alone, so that no second cluster can form. Only what ${asked.node} has is kept.`;
+      return `${listed(lost)} ${are} deleted with ${their} data once ${request.node} works alone, so that no second cluster can form. Only what ${request.node} has is kept.`;
     },
-    plan: (asked) => {
-      const lost = lostMembers(asked);
-      const there = lost.filter((one) => asked.found.nodes.some(({ node }) => node === one));
-      const isResumed = asked.gaveUp !== undefined;
-      if (!isResumed) refuseRecovery(asked);
-      refuseOtherPrimary(viewOf(asked), asked.node);
-      const steps = recovery.steps(asked, lost);
+    plan: (request) => {
+      const lost = listLostMembers(request);
+      const existing = lost.filter((one) => request.found.nodes.some(({ node }) => node === one));
+      const isResumed = request.gaveUp !== undefined;
+      if (!isResumed) refuseRecovery(request);
+      refuseOtherPrimary(viewOf(request), request.node);
+      const steps = recovery.steps(request, lost);
       return [
-        // An interrupted recovery has passed these, and the survivor's new log can no longer be compared.
-        ...(isResumed ? [] : [...steps.filter(isCheck), ...compareSteps(recovery, asked, there)]),
-        ...turnOffSteps(asked, there),
+        // An interrupted recovery has already passed the checks, and the survivor's new log can no longer be compared.
+        ...(isResumed ? [] : [...steps.filter(isCheck), ...compareSteps(recovery, request, existing)]),
+        ...turnOffSteps(request, existing),
         ...steps.filter((step) => !isCheck(step)),
-        aloneStep(asked.node, lost),
-        ...deleteSteps(there),
+        waitUntilAloneStep(request.node, lost),
+        ...deleteSteps(existing),
       ];
     },
   });
 
-/** The other nodes that vote, or have a copy without a vote. */
-function lostMembers(asked: NodeActionRequest): readonly string[] {
-  if (asked.gaveUp !== undefined) return asked.gaveUp;
-  const members = viewOf(asked).databases.flatMap((database) =>
+/** Lists the members that the recovery gives up: all other nodes that vote or have a replica. */
+function listLostMembers(request: NodeActionRequest): readonly string[] {
+  if (request.gaveUp !== undefined) return request.gaveUp;
+  const members = viewOf(request).databases.flatMap((database) =>
     hasVotes(database)
       ? quorumOf(database).members
       : database.replicas.flatMap(({ node, kind }) => (kind === 'none' ? [] : node)),
   );
-  return [...new Set(members)].filter((node) => node !== asked.node).toSorted(compareNames);
+  return [...new Set(members)].filter((node) => node !== request.node).toSorted(compareNames);
 }
 
-function compareSteps(recovery: Recovery, asked: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
-  const { node: keeper } = asked;
-  const changesOf = (database: DatabaseView, node: string): readonly Change[] => {
+/** Builds the guard step that checks that the survivor has every write of these nodes. */
+function compareSteps(recovery: Recovery, request: NodeActionRequest, nodes: readonly string[]): readonly Step[] {
+  const { node: survivor } = request;
+  const listChanges = (database: DatabaseView, node: string): readonly Change[] => {
     if (recovery.madeAgain.includes(database.id)) return [];
     return hasVotes(database) || recovery.byFiles.includes(database.id)
-      ? [{ does: 'replace', database, source: node, keeper }]
+      ? [{ does: 'replace', database, source: node, keeper: survivor }]
       : [{ does: 'erase', database, node }];
   };
   const guarded = {
-    changes: viewOf(asked).databases.flatMap((database) => nodes.flatMap((node) => changesOf(database, node))),
-    copies: recovery.copies(asked),
-    consent: consentTo(recoverQuorumId, asked),
+    changes: viewOf(request).databases.flatMap((database) => nodes.flatMap((node) => listChanges(database, node))),
+    copies: recovery.copies(request),
+    consent: consentTo(recoverQuorumId, request),
     instead: 'Start the other nodes if they can still run, or recover with the one that has the newest copy.',
   };
-  return guardSteps('compare', guarded, `Check that ${keeper} has every write`);
+  return guardSteps('compare', guarded, `Check that ${survivor} has every write`);
 }
 
 const turnOffSteps = ({ found }: NodeActionRequest, lost: readonly string[]): readonly Step[] =>
@@ -118,14 +123,14 @@ function deleteSteps(nodes: readonly string[]): readonly Step[] {
   return [{ kind: 'remove-nodes', id: 'lost', title, timeout: 60_000, nodes }];
 }
 
-/** @throws LabError 'input/invalid' if there is a majority, or this node cannot recover it */
+/** @throws LabError 'input/invalid' if there is still a majority, or this node cannot recover the quorum */
 export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
   if (found.nodes.find((one) => one.node === node)?.state !== 'running')
     throw refusal(`${node} is not running.`, 'Choose a running node.');
   const running = found.nodes.filter(({ state }) => state === 'running').length;
-  const voted = view?.databases.filter(hasVotes) ?? [];
-  for (const database of voted) {
-    // A voter with a full disk, or one that waits or lags, can be repaired with its data.
+  const quorumDatabases = view?.databases.filter(hasVotes) ?? [];
+  for (const database of quorumDatabases) {
+    // A voter that is blocked, lagging or out of disk space still has its data and can be repaired, so it counts here.
     const repaired = withoutImpairments(database, ['cannot-write', 'blocked', 'behind']);
     const { state, answering, voters, needed } = quorumOf(repaired);
     if (state !== 'quorum' && state !== 'no-leader') continue;
@@ -134,16 +139,19 @@ export function refuseRecovery({ found, view, node }: NodeActionRequest): void {
     const [why] = quorumOf(database).state === 'lost' ? quorumOf(database).impaired : [];
     throw refusal(`There is still a majority (${count}).`, why === undefined ? practice : `Repair that first: ${why}.`);
   }
-  if (voted.every((one) => quorumOf(one).state !== 'lost') && running * 2 > found.nodes.length)
+  if (quorumDatabases.every((one) => quorumOf(one).state !== 'lost') && running * 2 > found.nodes.length)
     throw refusal('It is not known yet whether there is a majority.', 'Wait for the response of the nodes.');
   for (const database of view?.databases ?? []) {
-    const own = replicaOn(database, node);
-    if (own?.kind === 'spare' || own?.kind === 'none' || own?.foreign === true)
+    const replica = replicaOn(database, node);
+    if (replica?.kind === 'spare' || replica?.kind === 'none' || replica?.foreign === true)
       throw refusal(`${node} has no copy of the database.`, 'Choose a running voter or stand-by.');
   }
 }
 
-/** It takes writes without the quorum, so no comparison would last. */
+/**
+ * Refuses if another node is the primary of a database without votes. It accepts writes without the quorum, so any
+ * comparison would be out of date at once.
+ */
 function refuseOtherPrimary({ databases }: LabView, node: string): void {
   for (const database of databases.filter((one) => !hasVotes(one))) {
     const primary = tallyOf(database).leaders.find((one) => one !== node);
@@ -154,8 +162,9 @@ function refuseOtherPrimary({ databases }: LabView, node: string): void {
 
 const refusal = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'node', fix });
 
-function aloneStep(node: string, lost: readonly string[]): Step {
-  const missingIn = (database: DatabaseView): string | null => {
+/** Builds the step that waits until the survivor leads every database without the lost members. */
+function waitUntilAloneStep(node: string, lost: readonly string[]): Step {
+  const checkDatabase = (database: DatabaseView): string | null => {
     const { state, members, leaders } = quorumOf(database);
     if (!hasVotes(database)) return leaders.includes(node) ? null : `${node} does not lead ${database.short} yet`;
     const counted = members.filter((one) => lost.includes(one));
@@ -168,7 +177,7 @@ function aloneStep(node: string, lost: readonly string[]): Step {
     title: `Wait until ${node} works without the others`,
     node,
     timeout: 120_000,
-    unmet: ({ databases }) => databases.map(missingIn).find((missing) => missing !== null) ?? null,
+    unmet: ({ databases }) => databases.map(checkDatabase).find((missing) => missing !== null) ?? null,
     script: [],
   };
 }

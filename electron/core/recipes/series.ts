@@ -1,24 +1,29 @@
 import { createHash, randomBytes } from 'node:crypto';
 
-/** The last half of a name. It tells Quorate's rows from those of users, whatever these look like. */
-const checkOf = (start: string) => createHash('sha256').update(`series ${start}`).digest('hex').slice(0, 6);
+/**
+ * Computes the checksum that forms the second half of a series name. It distinguishes Quorate's test rows from the rows
+ * of users.
+ */
+const computeChecksum = (randomHalf: string) =>
+  createHash('sha256').update(`series ${randomHalf}`).digest('hex').slice(0, 6);
 
 /**
- * A name for the rows of one drill, experiment, proof or test: 12 hexadecimal digits. Its clients add a dot and a
- * suffix.
+ * Creates a name for the rows that one drill, experiment, proof or test writes: 12 hexadecimal digits. Each of its
+ * clients appends a dot and a suffix to name its own series of writes.
  */
 export function newSeries(): string {
-  const start = randomBytes(3).toString('hex');
-  return `${start}${checkOf(start)}`;
+  const randomHalf = randomBytes(3).toString('hex');
+  return `${randomHalf}${computeChecksum(randomHalf)}`;
 }
 
-/** The name of {@link newSeries} that a series begins with. */
+/** Returns the part of a series name before the dot, which {@link createSeriesName} created. */
 export const ownerOf = (series: string): string => series.split('.')[0] ?? series;
 
 /**
- * Whether {@link newSeries} has made this name. Quorate leaves all other rows alone, unless it has a record of them.
+ * Whether a series name comes from {@link createSeriesName}. Quorate leaves all other rows alone, unless it has a
+ * record of them.
  */
 export function isOwnSeries(series: string): boolean {
   const owner = ownerOf(series);
-  return owner.slice(6) === checkOf(owner.slice(0, 6));
+  return owner.slice(6) === computeChecksum(owner.slice(0, 6));
 }

@@ -8,15 +8,19 @@ import { readLines, type LogFile } from './log-file.ts';
 import { Restarts, serviceStates, type ServiceState } from './service-states.ts';
 
 /**
- * In ms. `quick`: between two looks while a service may be crashing. `linger`: a server that keeps crashing can seem to
- * work in between.
+ * `quick`: the poll interval while a service may be in a crash loop; `usual`: otherwise. `linger`: how long polling
+ * continues after the last request, because a crashing server can seem healthy in between. `command`: the timeout of
+ * one poll.
  */
-const times = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
+const timesMs = { quick: 600, usual: 2000, linger: 8000, command: 3000 } as const;
 
-/** After so many looks, `inspect` no longer waits to see whether a service that has just started ends again. */
-const mostQuickLooks = 10;
+/** After this many polls, `inspect` stops waiting to see whether a service that has just started exits again. */
+const maxQuickPolls = 10;
 
-/** Prints the services, and after a record separator the end of each log. A start of etcd logs 12 KiB. */
+/**
+ * Prints the status of the runit services, then the end of each log after a record separator. A start of etcd logs 12
+ * KiB.
+ */
 const script = `sv status /etc/service/* 2>/dev/null
 while [ $# -gt 0 ]; do printf '\\036'; \${1:+as-user "$1"} tail -c 24576 "$2" 2>/dev/null; shift 2; done; :`;
 
@@ -24,11 +28,12 @@ while [ $# -gt 0 ]; do printf '\\036'; \${1:+as-user "$1"} tail -c 24576 "$2" 2>
 export interface Look {
   readonly at: Millis;
   readonly services: ReadonlyMap<string, ServiceState & { readonly isCrashing: boolean }>;
-  /** Of all logs, the oldest first. */
+  /** The last lines of all logs, oldest first. */
   readonly lines: readonly LogLine[];
 }
 
-interface Looked {
+interface PolledNode {
+  /** Changes when the node's container restarts. */
   readonly key: string;
   readonly restarts: Restarts;
   wantedAt: Millis;
@@ -37,9 +42,12 @@ interface Looked {
   stop: () => void;
 }
 
-/** Reads the services and logs of the nodes that have a problem. A healthy lab costs nothing. */
+/**
+ * Polls the runit services and logs of nodes that have a problem, so that warnings can name the cause. Nodes are only
+ * polled on request, so a healthy lab costs nothing.
+ */
 export class ServiceLooks implements Part {
-  readonly #nodes = new Map<string, Looked>();
+  readonly #nodes = new Map<string, PolledNode>();
   #running: readonly WatchedNode[] = [];
 
   constructor(
@@ -48,12 +56,12 @@ export class ServiceLooks implements Part {
   ) {}
 
   get waiting(): boolean {
-    return [...this.#nodes.values()].some(isOpen);
+    return [...this.#nodes.values()].some(isInconclusive);
   }
 
   follow(nodes: readonly WatchedNode[]): void {
     this.#running = nodes.filter(({ state }) => state === 'running');
-    for (const [name, { key }] of this.#nodes) if (this.#keyOf(name) !== key) this.#forget(name);
+    for (const [name, { key }] of this.#nodes) if (this.#getStartKey(name) !== key) this.#forget(name);
   }
 
   close(): void {
@@ -61,25 +69,29 @@ export class ServiceLooks implements Part {
     for (const name of this.#nodes.keys()) this.#forget(name);
   }
 
-  /** The last look at a node, if it has a problem or had one a moment ago. */
+  /** Returns the latest report on a node, if it has a problem or had one a moment ago. */
   known(node: string): Look | null {
     return this.#nodes.get(node)?.look ?? null;
   }
 
-  /** The same for a node that has a problem now. It is looked at until this is no longer called. */
+  /**
+   * Returns the latest report on a node that has a problem, and keeps polling the node for as long as this is being
+   * called.
+   */
   want(node: string): Look | null {
-    const key = this.#keyOf(node);
+    const key = this.#getStartKey(node);
     const known = this.#nodes.get(node);
     if (known !== undefined) known.wantedAt = this.lab.now();
     else if (key !== null) {
-      const looked = { key, restarts: new Restarts(), wantedAt: this.lab.now(), count: 0, look: null, stop: () => {} };
-      this.#nodes.set(node, looked);
-      void this.#look(node, looked);
+      const polled = { key, restarts: new Restarts(), wantedAt: this.lab.now(), count: 0, look: null, stop: () => {} };
+      this.#nodes.set(node, polled);
+      void this.#poll(node, polled);
     }
     return this.known(node);
   }
 
-  #keyOf(node: string): string | null {
+  /** Identifies one start of a node's container. Null if the node is not running. */
+  #getStartKey(node: string): string | null {
     const { id, since } = this.#running.find(({ name }) => name === node) ?? {};
     return id === undefined ? null : `${id} ${since}`;
   }
@@ -89,35 +101,35 @@ export class ServiceLooks implements Part {
     this.#nodes.delete(node);
   }
 
-  async #look(node: string, looked: Looked): Promise<void> {
+  async #poll(node: string, polled: PolledNode): Promise<void> {
     const { lab } = this;
     const printed = await this.#read(node);
-    if (this.#nodes.get(node) !== looked) return;
+    if (this.#nodes.get(node) !== polled) return;
     const at = lab.now();
-    const [states = '', ...ends] = printed?.split('\x1e') ?? [];
+    const [states = '', ...logTails] = printed?.split('\x1e') ?? [];
     const lines = this.logs.flatMap((log, index) =>
-      readLines(ends[index] ?? '', log, { node, before: null, changedAt: at }),
+      readLines(logTails[index] ?? '', log, { node, before: null, changedAt: at }),
     );
-    const services = looked.restarts.see(serviceStates(states), at);
-    if (printed !== null) looked.look = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
-    looked.count = printed === null ? mostQuickLooks : looked.count + 1;
-    const again = () => {
-      if (lab.now() - looked.wantedAt <= times.linger) return void this.#look(node, looked);
+    const services = polled.restarts.see(serviceStates(states), at);
+    if (printed !== null) polled.look = { at, services, lines: lines.toSorted((a, b) => a.at - b.at) };
+    polled.count = printed === null ? maxQuickPolls : polled.count + 1;
+    const pollAgain = () => {
+      if (lab.now() - polled.wantedAt <= timesMs.linger) return void this.#poll(node, polled);
       this.#forget(node);
       lab.changed();
     };
-    looked.stop = nodeTimers.after(isOpen(looked) ? times.quick : times.usual, again);
+    polled.stop = nodeTimers.after(isInconclusive(polled) ? timesMs.quick : timesMs.usual, pollAgain);
     lab.changed();
   }
 
-  /** Null if the node does not respond, which its status shows. */
+  /** Runs the script in a node. Returns null if the node does not respond, which its status already shows. */
   async #read(node: string): Promise<string | null> {
     const { engine, nodes } = this.lab;
     const { id = '', timeoutFactor = 1 } = nodes.named(node) ?? {};
     const files = this.logs.flatMap(({ owner = '', path }) => [owner, path]);
     try {
-      const words = ['sh', '-c', script, 'sh', ...files];
-      const { stdout, timedOut } = await engine.exec(id, words, { timeout: times.command * timeoutFactor });
+      const argv = ['sh', '-c', script, 'sh', ...files];
+      const { stdout, timedOut } = await engine.exec(id, argv, { timeout: timesMs.command * timeoutFactor });
       return timedOut ? null : stdout;
     } catch (error) {
       if (error instanceof LabError) return null;
@@ -126,7 +138,10 @@ export class ServiceLooks implements Part {
   }
 }
 
-/** Whether the next look can still change a warning. */
-const isOpen = ({ look, count }: Looked): boolean =>
-  count < mostQuickLooks &&
+/**
+ * Whether the next poll can still change a warning: there is no report yet, or a service has only just started and may
+ * exit again.
+ */
+const isInconclusive = ({ look, count }: PolledNode): boolean =>
+  count < maxQuickPolls &&
   (look === null || [...look.services.values()].some((one) => one.isWanted && one.seconds < 3 && !one.isCrashing));

@@ -1,21 +1,21 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 
-/** A service of runit. */
+/** The state of a service under runit, the process supervisor in the nodes. */
 export interface ServiceState {
-  /** Null while it does not run. */
+  /** Null while the service is not running. */
   readonly pid: number | null;
-  /** Since it has started or ended. */
+  /** Seconds since the service started or exited. */
   readonly seconds: number;
-  /** The supervisor starts it again when it ends. */
+  /** True if the supervisor restarts the service when it exits. */
   readonly isWanted: boolean;
 }
 
 /**
- * Parses `sv status` of runit 2.1 and 2.2, e.g. `down: /etc/service/etcd: 1s, normally up, want up; run: log: (pid 9)
- * 5s`. By name.
+ * Parses `sv status` of runit 2.1 and 2.2 into states by service name, e.g. `down: /etc/service/etcd: 1s, normally up,
+ * want up; run: log: (pid 9) 5s`.
  */
-export function serviceStates(printed: string): ReadonlyMap<string, ServiceState> {
-  const lines = printed.matchAll(/^(run|down|finish): (?:\S*\/)?([^\s/]+)\/?: (?:\(pid (\d+)\) )?(\d+)s([^;\n]*)/gm);
+export function serviceStates(output: string): ReadonlyMap<string, ServiceState> {
+  const lines = output.matchAll(/^(run|down|finish): (?:\S*\/)?([^\s/]+)\/?: (?:\(pid (\d+)\) )?(\d+)s([^;\n]*)/gm);
   return new Map(
     [...lines].map(([, state, name = '', pid, seconds, flags = '']) => {
       const isWanted = state === 'down' ? flags.includes('want up') : !flags.includes('want down');
@@ -25,26 +25,30 @@ export function serviceStates(printed: string): ReadonlyMap<string, ServiceState
 }
 
 /**
- * A service is crashing if it has ended so often within so many milliseconds, and has not run for so many seconds
- * since.
+ * A service is in a crash loop if it has exited `exits` times within `windowMs`, and has not stayed up for
+ * `stableSeconds` since.
  */
-const crashing = { ends: 2, within: 30_000, seconds: 8 } as const;
+const crashLoop = { exits: 2, windowMs: 30_000, stableSeconds: 8 } as const;
 
-/** Tells a service that keeps crashing from one that was restarted, by repeated looks at one node. */
+/**
+ * Distinguishes a service in a crash loop from one that was merely restarted, by comparing successive polls of one
+ * node.
+ */
 export class Restarts {
   #last: ReadonlyMap<string, ServiceState> = new Map();
-  readonly #ends = new Map<string, readonly Millis[]>();
+  readonly #exitTimes = new Map<string, readonly Millis[]>();
 
   see(services: ReadonlyMap<string, ServiceState>, now: Millis) {
     const judged = [...services].map(([name, state]) => {
       const before = this.#last.get(name);
-      // runsv only waits before a start if the last run was shorter than a second.
-      const hasEnded =
+      // runsv only delays a start if the last run was shorter than a second, so an exit often shows only as a new pid.
+      const hasExited =
         state.pid === null || (before?.isWanted === true && before.pid !== null && before.pid !== state.pid);
-      const earlier = (this.#ends.get(name) ?? []).filter((at) => now - at <= crashing.within);
-      const ends = !state.isWanted || state.seconds >= crashing.seconds ? [] : [...earlier, ...(hasEnded ? [now] : [])];
-      this.#ends.set(name, ends);
-      return [name, { ...state, isCrashing: ends.length >= crashing.ends }] as const;
+      const earlier = (this.#exitTimes.get(name) ?? []).filter((at) => now - at <= crashLoop.windowMs);
+      const exitTimes =
+        !state.isWanted || state.seconds >= crashLoop.stableSeconds ? [] : [...earlier, ...(hasExited ? [now] : [])];
+      this.#exitTimes.set(name, exitTimes);
+      return [name, { ...state, isCrashing: exitTimes.length >= crashLoop.exits }] as const;
     });
     this.#last = services;
     return new Map(judged);

@@ -9,7 +9,7 @@ export const clientTimeouts = { greeting: 3000, request: 2000 } as const;
 
 export type ClientTimeouts = Readonly<Record<keyof typeof clientTimeouts, number>>;
 
-/** The same for a client that was given more time, because links are slow. */
+/** Returns a client's timeouts, scaled by its timeout factor, which is raised while links are slow. */
 export const timeoutsOf = ({ timeoutFactor = 1 }: Pick<ClientNode, 'timeoutFactor'>): ClientTimeouts => ({
   greeting: clientTimeouts.greeting * timeoutFactor,
   request: clientTimeouts.request * timeoutFactor,
@@ -19,7 +19,7 @@ export const timeoutsOf = ({ timeoutFactor = 1 }: Pick<ClientNode, 'timeoutFacto
 export interface ClientNode {
   readonly request: LabRequest;
   readonly subnets: Subnets;
-  /** Nodes with a copy of the database, sorted by name. */
+  /** Nodes with a replica of the database, sorted by name. */
   readonly nodes: readonly string[];
   readonly node: string;
   /** Opens connections from this node. */
@@ -29,7 +29,7 @@ export interface ClientNode {
    * @throws LabError 'node/not-running' | 'engine/*'
    */
   readonly exec: (node: string, words: readonly string[], options: ExecOptions) => Promise<ExecResult>;
-  /** How many times as long as usual it waits for a response. */
+  /** Multiplies the client's timeouts. Default 1. */
   readonly timeoutFactor?: number;
 }
 
@@ -45,18 +45,20 @@ export interface TestClient {
   /** All servers that could accept writes, or the one address that clients know. */
   readonly remotes: readonly Remote[];
   /**
-   * The server of the client's own node, by a way that needs no network. A node that is disconnected has lost its
-   * address, but its server can still accept writes. Default: that of `remotes`.
+   * The server on the client's own node, by a route that needs no network. A disconnected node has lost its address,
+   * but its server can still accept writes. Default: the node's entry in `remotes`.
    */
   readonly local?: Remote;
   /**
-   * Each request is a process. It then gets fewer of them, and a drill only reads from the servers with the role
-   * `copy`.
+   * Set if each request starts a process. The client then gets fewer requests, and a drill only reads from the servers
+   * with the role `copy`.
    */
   readonly isCostly?: true;
   /** Starts to connect. Reports no event before it has returned. */
   connect(remote: Remote, events: ConnectionEvents): Connection;
-  /** Lets the node remove these series if Quorate is killed. Without it, the next drill removes them. */
+  /**
+   * Arranges for the node to remove these series if Quorate is killed. If this is missing, the next drill removes them.
+   */
   cleanUpIfKilled?(series: readonly string[]): void;
 }
 
@@ -68,6 +70,7 @@ export interface TestClient {
  */
 export type ServerRole = 'leader' | 'follower' | 'forwarder' | 'copy' | 'standalone';
 
+/** The callbacks through which a {@link TestConnection} reports its state. */
 export interface ConnectionEvents {
   /** The server has responded for the first time, or its role has changed. Null: it does not have the database. */
   serves(role: ServerRole | null): void;
@@ -78,36 +81,39 @@ export interface ConnectionEvents {
 }
 
 /**
- * A connection to one server. A series is the numbered writes of one client; its name consists of lower-case letters,
- * digits and dots. Each write is a record of its own, so that lost ones can be named.
+ * A test client's connection to one server. A series is the numbered writes of one client; its name consists of
+ * lower-case letters, digits and dots. Each write is a record of its own, so that lost ones can be named.
  *
  * A method that returns was acknowledged. One that throws LabError 'source/unreadable' was refused, with the server's
  * message. After 'source/silent' the result is unknown: the server can still commit it.
  */
 export interface Connection {
-  /** Writes the mark of a series. It can be there already. */
+  /** Writes the marker record that enables writes to a series. The marker may already exist. */
   mark(series: string): Promise<void>;
   /**
-   * Writes only if the server has the mark. So a paused server that resumes after the clean-up refuses the writes
-   * that are still in its input.
-   * @returns false if the mark is missing
+   * Writes record `n`, but only if the server has the series' marker. So a paused server that resumes after the
+   * clean-up refuses the writes that are still in its input buffer.
+   * @returns false if the marker is missing
    */
   write(series: string, n: number): Promise<boolean>;
   /** Whether this server has a write. */
   read(series: string, n: number): Promise<boolean>;
-  /** The numbers of all writes on this server, by series. A series with only its mark has none. */
+  /** Returns the numbers of all writes on this server, by series. A series with only its marker has an empty set. */
   list(): Promise<ReadonlyMap<string, ReadonlySet<number>>>;
   /** Removes everything that these series have written. They need not exist. */
   cleanUp(series: readonly string[]): Promise<void>;
   close(): void;
 }
 
-/** For {@link Connection.list}. @param records their series and number; anything else than a number is a mark */
+/**
+ * Groups records by series, for {@link TestConnection.list}.
+ * @param records pairs of series and number; a value that is not an integer is a marker
+ */
 export function bySeries(records: readonly (readonly [string, unknown])[]): ReadonlyMap<string, ReadonlySet<number>> {
-  const found = new Map<string, Set<number>>();
+  const numbersBySeries = new Map<string, Set<number>>();
   for (const [series, n] of records) {
-    const numbers = found.get(series) ?? new Set();
-    found.set(series, Number.isInteger(Number(n)) ? numbers.add(Number(n)) : numbers);
+    const numbers = numbersBySeries.get(series) ?? new Set();
+    numbersBySeries.set(series, Number.isInteger(Number(n)) ? numbers.add(Number(n)) : numbers);
   }
-  return found;
+  return numbersBySeries;
 }

@@ -12,31 +12,34 @@ import { replicaOn } from './promote-by-hand.ts';
 import { nodeAction, type RecipeAction } from './recipe.ts';
 import { isRelease, usualOf, versionKey, versionOf, type NodeUpgrade, type Versions } from './versions.ts';
 
-const versionsOn = ({ versions = {} }: NodeView) => Object.values(versions);
+const listVersions = ({ versions = {} }: NodeView) => Object.values(versions);
 
-/** Whether a node is known to run anything of the current version. */
+/** Whether any node is known to run a program of the current (newer) version. */
 export const hasBegun = ({ current }: Versions, view: LabView | null): boolean =>
-  view?.nodes.flatMap(versionsOn).some((version) => isRelease(version, current)) === true;
+  view?.nodes.flatMap(listVersions).some((version) => isRelease(version, current)) === true;
 
-function olderNodes(versions: Versions, asked: ActionRequest): readonly string[] {
-  if (versions.older !== undefined) return versions.older(asked);
+/** Lists the members that still have to be upgraded. */
+function listOlderNodes(versions: Versions, actionRequest: ActionRequest): readonly string[] {
+  if (versions.older !== undefined) return versions.older(actionRequest);
   const isCurrent = (node: NodeView) =>
-    versionsOn(node).length > 0 && versionsOn(node).every((version) => isRelease(version, versions.current));
+    listVersions(node).length > 0 && listVersions(node).every((version) => isRelease(version, versions.current));
   return (
-    asked.view?.nodes.filter((node) => node.auxiliary === undefined && !isCurrent(node)).map(({ name }) => name) ?? []
+    actionRequest.view?.nodes
+      .filter((node) => node.auxiliary === undefined && !isCurrent(node))
+      .map(({ name }) => name) ?? []
   );
 }
 
 /**
- * The upgrades of single nodes that bring a whole lab to the current version.
- * @throws LabError 'input/invalid' if there are none
+ * Plans the node upgrades that bring a whole lab to the current version. By default, leaders are upgraded last.
+ * @throws LabError 'input/invalid' if there is nothing to upgrade
  */
-export function upgradeOrder(versions: Versions, asked: ActionRequest): readonly NodeUpgrade[] {
-  refuseCurrent(versions, asked.request);
-  const leads = (node: string) =>
-    asked.view?.databases.filter((one) => tallyOf(one).leaders.includes(node)).length ?? 0;
-  const older = olderNodes(versions, asked).toSorted((a, b) => leads(a) - leads(b));
-  const order = versions.order?.(asked, older) ?? older.map((node) => ({ node }));
+export function upgradeOrder(versions: Versions, actionRequest: ActionRequest): readonly NodeUpgrade[] {
+  refuseCurrent(versions, actionRequest.request);
+  const countLedDatabases = (node: string) =>
+    actionRequest.view?.databases.filter((one) => tallyOf(one).leaders.includes(node)).length ?? 0;
+  const older = listOlderNodes(versions, actionRequest).toSorted((a, b) => countLedDatabases(a) - countLedDatabases(b));
+  const order = versions.order?.(actionRequest, older) ?? older.map((node) => ({ node }));
   if (order.length > 0) return order;
   throw new LabError('input/invalid', `All nodes already have ${versions.current}.`, { field: 'lab' });
 }
@@ -49,7 +52,7 @@ function refuseCurrent(versions: Versions, request: LabRequest): void {
   });
 }
 
-/** Moves one node to the current version. */
+/** Builds the action that upgrades one node to the current version. */
 export const upgradeAction = (versions: Versions): RecipeAction =>
   nodeAction({
     info: {
@@ -66,46 +69,50 @@ export const upgradeAction = (versions: Versions): RecipeAction =>
       ...(usualOf(versions) === 'current' ? { where: { setting: versionKey, is: 'previous' } } : {}),
     },
     check: ({ request }) => refuseCurrent(versions, request),
-    caution: (asked) => versions.caution?.(asked, olderNodes(versions, asked)) ?? null,
-    plan: (asked) => {
-      const { node, again } = asked;
-      const older = olderNodes(versions, asked);
-      if (again !== true && !older.includes(node) && versions.isUnfinished?.(asked) !== true)
+    caution: (actionRequest) => versions.caution?.(actionRequest, listOlderNodes(versions, actionRequest)) ?? null,
+    plan: (actionRequest) => {
+      const { node, again } = actionRequest;
+      const older = listOlderNodes(versions, actionRequest);
+      if (again !== true && !older.includes(node) && versions.isUnfinished?.(actionRequest) !== true)
         throw new LabError('input/invalid', `${node} already has ${versions.product} ${versions.current}.`, {
           field: 'node',
         });
-      return versions.steps(asked, older);
+      return versions.steps(actionRequest, older);
     },
   });
 
 /**
- * For an upgrade in a running node, whose servers restart.
- * @throws LabError 'input/invalid' if it does not run; without `force`, also if the others could not go on meanwhile
+ * Checks that the servers of a node can be restarted for an in-place upgrade.
+ * @throws LabError 'input/invalid' if the node is not running; without `force`, also if another replica does not
+ *   respond, so that writes could stop
  */
 export function refuseRestart({ view, node, settings, again }: NodeActionRequest): void {
   if (view?.nodes.find(({ name }) => name === node)?.state !== 'running')
     throw new LabError('input/invalid', `${node} is not running.`, { field: 'node', fix: 'Start it first.' });
   if (again === true || settings[forceParameter.key] === true) return;
-  const copies = view.databases
+  const affectedReplicas = view.databases
     .filter((one) => (replicaOn(one, node)?.kind ?? 'none') !== 'none')
     .flatMap(({ replicas }) => replicas);
-  const away = [
-    ...new Set(copies.filter((one) => one.node !== node && one.kind !== 'none' && !one.answers).map((one) => one.node)),
+  const unresponsive = [
+    ...new Set(
+      affectedReplicas.filter((one) => one.node !== node && one.kind !== 'none' && !one.answers).map((one) => one.node),
+    ),
   ];
-  if (away.length === 0) return;
+  if (unresponsive.length === 0) return;
   throw new LabError(
     'input/invalid',
-    `${listed(away)} ${plural(away.length, 'does', 'do')} not respond, so writes could stop while ${node} restarts.`,
+    `${listed(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond, so writes could stop while ${node} restarts.`,
     {
       field: 'settings.force',
-      fix: `Repair ${listed(away)} first. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
+      fix: `Repair ${listed(unresponsive)} first. To upgrade ${node} anyway, turn on Force (\`--set force=true\`).`,
     },
   );
 }
 
 /**
- * Waits until programs of a node report the current version, and its servers work as they did.
- * @param programs by default all
+ * Builds a step that waits until a node's programs report the current version, and its databases are as healthy as
+ * before the upgrade.
+ * @param programs the programs to check; by default all
  */
 export function upgradedStep(
   { view: before, node }: NodeActionRequest,
@@ -113,17 +120,23 @@ export function upgradedStep(
   programs?: readonly string[],
 ): Step {
   const unmet = (view: LabView): string | null => {
-    const seen = view.nodes.find(({ name }) => name === node)?.versions ?? {};
-    const names = programs ?? Object.keys(seen);
+    const reportedVersions = view.nodes.find(({ name }) => name === node)?.versions ?? {};
+    const names = programs ?? Object.keys(reportedVersions);
     if (names.length === 0) return `${node} has not told its version yet`;
-    const old = names.find((name) => !isRelease(seen[name], current));
+    const old = names.find((name) => !isRelease(reportedVersions[name], current));
     if (old !== undefined)
-      return `${old} ${seen[old] === undefined ? 'does not respond yet' : `still has ${seen[old]}`}`;
+      return `${old} ${reportedVersions[old] === undefined ? 'does not respond yet' : `still has ${reportedVersions[old]}`}`;
     for (const database of view.databases) {
-      const was = before?.databases.find(({ id }) => id === database.id);
-      if (was === undefined || tallyOf(was).state !== 'quorum' || replicaOn(was, node)?.answers !== true) continue;
-      const own = replicaOn(database, node);
-      const works = own?.answers === true && own.connected !== false && !['candidate', 'joining'].includes(own.kind);
+      const databaseBefore = before?.databases.find(({ id }) => id === database.id);
+      if (
+        databaseBefore === undefined ||
+        tallyOf(databaseBefore).state !== 'quorum' ||
+        replicaOn(databaseBefore, node)?.answers !== true
+      )
+        continue;
+      const replica = replicaOn(database, node);
+      const works =
+        replica?.answers === true && replica.connected !== false && !['candidate', 'joining'].includes(replica.kind);
       if (!works) return `${database.short} does not work on ${node} yet`;
       if (tallyOf(database).state !== 'quorum') return `${database.short} takes no writes yet`;
     }

@@ -4,14 +4,15 @@ import type { ActionRequest, NodeActionRequest } from './lab.ts';
 
 type Version = 'previous' | 'current';
 
-/** The upgrade of one node, as part of that of a whole lab. */
+/** The upgrade of one node within the upgrade of a whole lab. */
 export interface NodeUpgrade {
   readonly node: string;
   readonly settings?: ActionRequest['settings'];
 }
 
 /**
- * The two versions of a product that a lab can have, and the way from one to the other. The key `versions` of a recipe.
+ * The two versions of a product that a lab can have, and how to upgrade from `previous` to `current`. The key
+ * `versions` of a recipe.
  */
 export interface Versions extends Readonly<Record<Version, string>> {
   /** E.g. `OVN`. */
@@ -25,29 +26,32 @@ export interface Versions extends Readonly<Record<Version, string>> {
    * The nodes that have the previous version. By default, those with a program whose version does not begin with
    * `current`.
    */
-  older?(asked: ActionRequest): readonly string[];
-  /** Whether something is left to do although the node is not older, e.g. to convert a schema. */
-  isUnfinished?(asked: NodeActionRequest): boolean;
+  older?(request: ActionRequest): readonly string[];
+  /** Whether work remains although the node already has the current version, e.g. converting a schema. */
+  isUnfinished?(request: NodeActionRequest): boolean;
   /** What goes wrong if this node is upgraded now, in whole sentences. Null if the order is right. */
-  caution?(asked: NodeActionRequest, older: readonly string[]): string | null;
-  /** They can be repeated. @throws LabError 'input/invalid' */
-  steps(asked: NodeActionRequest, older: readonly string[]): readonly Step[];
-  /** The order for a whole lab, if that is not one node after the other. @param older the leaders last */
-  order?(asked: ActionRequest, older: readonly string[]): readonly NodeUpgrade[];
-  /** Gives a new node the current version, before it joins a lab whose upgrade has begun. */
+  caution?(request: NodeActionRequest, older: readonly string[]): string | null;
+  /** Returns the steps that upgrade one node. They must be idempotent. @throws LabError 'input/invalid' */
+  steps(request: NodeActionRequest, older: readonly string[]): readonly Step[];
+  /**
+   * Returns the order for a whole lab, if that is not simply one node after the other.
+   * @param older the nodes to upgrade, with the leaders last
+   */
+  order?(request: ActionRequest, older: readonly string[]): readonly NodeUpgrade[];
+  /** Returns commands that install the current version in a new node, before it joins a lab whose upgrade has begun. */
   install?(node: string): readonly NodeCommand[];
 }
 
 export const versionKey = 'version';
 
-/** The version of a lab that does not ask for one. */
+/** Returns the version of a lab that does not set one: the version in `Recipe.image`. */
 export const usualOf = ({ other }: Versions): Version => (other.is === 'previous' ? 'current' : 'previous');
 
-/** The version with which a lab was deployed. */
+/** Returns the version with which a lab was deployed. */
 export const versionOf = (versions: Versions, { settings }: Pick<LabRequest, 'settings'>): Version =>
   settings[versionKey] === versions.other.is ? versions.other.is : usualOf(versions);
 
-/** The setting of a deploy. */
+/** Builds the deploy setting that selects the version. */
 export const versionParameter = (versions: Versions): Parameter => ({
   key: versionKey,
   title: 'Version to start on',
@@ -57,6 +61,6 @@ export const versionParameter = (versions: Versions): Parameter => ({
   choices: (['current', 'previous'] as const).map((value) => ({ value, title: `${value}: ${versions[value]}` })),
 });
 
-/** Whether a program reports a version of this release, e.g. `3.5.16` of `3.5`. */
+/** Whether a version belongs to a release, e.g. `3.5.16` to `3.5`. */
 export const isRelease = (version: string | undefined, release: string): boolean =>
   `${version}.`.startsWith(`${release}.`);

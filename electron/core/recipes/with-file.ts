@@ -1,19 +1,20 @@
 import type { NodeCommand } from '../steps/step.ts';
 import { on } from './commands.ts';
 
-/** A script for bash in a node. */
+/** A bash script to run in a node. */
 export interface Scripted {
   readonly script: string;
-  /** The words that run it as another user than root. */
+  /** The command prefix that runs the script as a user other than root. */
   readonly asUser?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
 }
 
 /**
- * Runs a script with a folder as `$file`, which is removed with the command, even if Quorate is killed. The script
- * comes first in the command, since screens cut off long lines.
- * @param name for screens
- * @param archive a tar file with gzip
+ * Builds a command that unpacks an archive into a temporary folder and runs a script with that folder as `$file`. The
+ * folder is removed when the command exits, even if Quorate is killed. The script comes first in the command, since
+ * screens truncate long lines.
+ * @param name the archive's name on screens
+ * @param archive a gzipped tar file
  */
 export function withFolder(
   node: string,
@@ -21,11 +22,11 @@ export function withFolder(
   name: string,
   archive: Buffer,
 ): NodeCommand {
-  const frame = `own() (\n${script.trim()}\n)
+  const wrapper = `own() (\n${script.trim()}\n)
 folder=$(mktemp -d -p /var/tmp quorate-data.XXXXXX); trap 'rm -rf "$folder"' EXIT; export file=$folder/file
 mkdir "$file"; base64 -d | tar -xzm --no-same-owner -C "$file"; own </dev/null`;
   return {
-    ...on(node, ...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', frame),
+    ...on(node, ...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', wrapper),
     ...(environment && { environment }),
     input: { name, text: archive.toString('base64') },
   };

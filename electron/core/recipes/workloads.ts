@@ -1,13 +1,25 @@
 import type { Fault } from '../../../shared/model/drill.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
-/** The traffic that a product carries, which drills watch beside the writes. */
+/**
+ * The user traffic that a product carries (e.g. through OVN gateways), which drills measure in addition to database
+ * writes.
+ */
 export interface Workloads {
-  /** For roles such as `gateway`: refuses a drill that could measure nothing. @throws LabError 'input/invalid' */
+  /**
+   * Extra drill targets by role, e.g. `gateway`. Each function refuses a drill that could measure nothing.
+   * @throws LabError 'input/invalid'
+   */
   readonly targets: Readonly<Record<string, (view: LabView, fault: Fault) => void>>;
-  /** What to ping during a drill, or null. @param writer the node that the test client runs on */
+  /**
+   * Returns the endpoints to ping during a drill, or null if there are none.
+   * @param writer the node that the test client runs on
+   */
   ping(view: LabView, broken: string, writer: string): PingEndpoints | null;
-  /** What has to leave a broken node until traffic flows again. @param view from before the fault */
+  /**
+   * Lists the resources that must fail over from a broken node before traffic flows again.
+   * @param view from before the fault
+   */
   movesFrom(view: LabView, broken: string): readonly Move[];
 }
 
@@ -17,11 +29,11 @@ export interface PingEndpoints {
   readonly to: { readonly port: string; readonly address: string };
 }
 
-/** Something that another node takes over. */
+/** A resource, such as a gateway, that another node takes over after a fault. */
 export interface Move {
   /** E.g. `gateway`. Also the id of the drill's event. */
   readonly kind: string;
   readonly name: string;
-  /** Null while no node has it, undefined if it does not exist any more. */
+  /** Returns the node that has the resource: null while none has it, undefined if the resource no longer exists. */
   nodeIn(view: LabView): string | null | undefined;
 }

@@ -10,16 +10,16 @@ import { progressReader, readDescription, type DataDescription } from './descrip
 /** The exit code of bash for a program that does not exist. Higher codes stand for signals. */
 export const notFoundCode = 127;
 
-/** Why a command has failed, with a full stop. */
+/** Returns a sentence that says why a command failed: the most relevant line of its output, or else its exit code. */
 export const failureReason = ({ exitCode, stdout, stderr }: Printed): string =>
-  (shownUpTo(causeLine(stderr) || causeLine(stdout), 600) || exitWords(exitCode)).replace(/\.?$/, '.');
+  (shownUpTo(causeLine(stderr) || causeLine(stdout), 600) || describeExitCode(exitCode)).replace(/\.?$/, '.');
 
-const exitWords = (exitCode: number): string =>
+const describeExitCode = (exitCode: number): string =>
   exitCode === 137 ? 'the program was killed, together with its node or for lack of memory' : `exit code ${exitCode}`;
 
 /**
- * Reads what a command has found out about the user's files.
- * @throws LabError 'input/invalid' if it has refused them
+ * Parses the description that a check command printed about the user's data files.
+ * @throws LabError 'input/invalid' if the command rejected the files
  */
 export function descriptionOrRefusal(printed: Printed, name: string, node: string): DataDescription {
   const description = readDescription(printed.stdout);
@@ -37,7 +37,11 @@ export function descriptionOrRefusal(printed: Printed, name: string, node: strin
   });
 }
 
-/** Makes the files that a workspace has received the arguments of its scripts. @throws LabError 'input/invalid' */
+/**
+ * Arranges the files that were uploaded to a workspace, unpacking archives if `unpacks` is set, so that they become the
+ * arguments of its scripts.
+ * @throws LabError 'input/invalid'
+ */
 export async function placeFiles(
   { workspace, operator, note }: DataServer,
   names: readonly string[],

@@ -21,18 +21,18 @@ export interface RecipeData {
    * @throws LabError 'input/invalid' if this lab cannot load them
    */
   check(on: DataServer, input: DataInput): Promise<CheckedData>;
-  /** Completes a load that was interrupted after {@link LoadContext.noteSwitch}. */
+  /** Returns the steps that complete a load that was interrupted after {@link LoadContext.noteSwitch}. */
   readonly switchOver?: (lab: Lab) => readonly Step[];
 }
 
-/** A workspace on the server that takes the writes, and the means to run commands there. */
+/** A workspace (temporary folder) on the server that accepts writes, and the means to run commands there. */
 export interface DataServer extends Pick<Task, 'signal' | 'note'> {
   readonly lab: Lab;
   readonly workspace: DataWorkspace;
   readonly operator: Operator;
 }
 
-/** The files of the user. */
+/** The files that the user wants to load. */
 export interface DataInput {
   /** Their names, for messages. */
   readonly name: string;
@@ -42,12 +42,12 @@ export interface DataInput {
   readonly requireMemory: (memoryMiB: number) => void;
 }
 
-/** Files that the product has read. */
+/** The result of checking the user's files with the product's tools. */
 export interface CheckedData {
   readonly description: DataDescription;
   /**
-   * Called after the user has agreed, which can be minutes later.
-   * @throws LabError 'input/invalid' if the lab cannot load them any more
+   * Plans the load. Called after the user has confirmed, which can be minutes later.
+   * @throws LabError 'input/invalid' if the lab can no longer load the files
    */
   plan(context: LoadContext): DataLoad;
 }
@@ -55,9 +55,12 @@ export interface CheckedData {
 /** The lab when a load begins, and what the backend provides for it. */
 export interface LoadContext {
   readonly lab: Lab;
-  /** The node that takes the writes. */
+  /** The node that accepts writes. */
   readonly writer: string;
-  /** The file on this computer with the data that the load replaces. It must be written before anything is replaced. */
+  /**
+   * The backup file on this computer for the data that the load replaces. It must be written before anything is
+   * replaced.
+   */
   readonly earlierData: { write(content: ByteChunks): Promise<void>; read(): ByteChunks };
   /** Opens another workspace, which is closed at the end of the load. */
   openWorkspace(node: string): Promise<DataWorkspace>;
@@ -66,34 +69,34 @@ export interface LoadContext {
    * @throws LabError 'input/invalid' if they lose data, unless the user ignores errors
    */
   report(found: DataDescription): void;
-  /** Stores whether the data is being replaced, so that `finish` has to wait for that, or complete it. */
+  /** Stores whether the data is being replaced. If so, `finish` has to wait for the replacement, or complete it. */
   noteSwitch(hasBegun: boolean): Promise<void>;
 }
 
 /** The steps of a load, in this order. */
 export interface DataLoad {
-  /** They change nothing that clients see, so a cancel interrupts them. */
+  /** Steps that change nothing that clients see, so a cancellation interrupts them. */
   readonly prepare: readonly Step[];
   /**
-   * Wherever they stop, even by `kill -9`, the database has its old contents or all new ones, at the latest after
-   * `finish`. A cancel waits for them.
+   * Steps that replace the data atomically: wherever they stop, even by `kill -9`, the database has its old contents or
+   * all new ones, at the latest after `finish`. A cancellation waits for them.
    */
   readonly replace: readonly Step[];
-  /** They fail if the product cannot work with the new contents. */
+  /** Steps that fail if the product cannot work with the new contents. */
   readonly confirm: readonly Step[];
   /**
-   * Restores the old contents. Empty if it is certain that they were not replaced.
-   * @param writer the node that takes the writes by then
+   * Returns the steps that restore the old contents, or none if it is certain that they were not replaced.
+   * @param writer the node that accepts writes by then
    */
   rollBack(writer: string): readonly Step[];
 }
 
-/** The time limit of one command that reads or writes all data. */
+/** The timeout of one command that reads or writes all data. */
 export const dataTimeoutMs = 2 * 60 * 60_000;
 
 /**
- * A command that loads data goes on if Quorate is killed. Made with this, it ends before the next such command in its
- * node begins.
+ * Wraps a load command in a lock, so that it waits for an earlier load in the same node. A load keeps running if
+ * Quorate is killed.
  */
 export const oneLoadAtATime = (command: NodeCommand): NodeCommand => ({
   ...command,

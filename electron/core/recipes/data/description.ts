@@ -7,10 +7,10 @@ export interface DataDescription extends Omit<DataPreview, 'database'> {
   readonly diskMiB: number;
 }
 
-const longestValue = 600;
+const maxValueLength = 600;
 
 /**
- * Reads the output of a data script, and ignores lines of any other form:
+ * Parses the output of a data script. Lines of any other form than these are ignored:
  * ```
  * format RDB 11            left-out WHAT: WHY           memory MIB
  * has 12 keys              error FILE:LINE: MESSAGE     disk MIB
@@ -21,23 +21,23 @@ const longestValue = 600;
 export function readDescription(output: string): DataDescription {
   const lines = output.split('\n').flatMap((line) => {
     const [, key, value = ''] = /^([a-z-]+) (.*)/s.exec(line) ?? [];
-    return key === undefined ? [] : [{ key, value: shownUpTo(value.trim(), longestValue) }];
+    return key === undefined ? [] : [{ key, value: shownUpTo(value.trim(), maxValueLength) }];
   });
-  const valuesOf = (wanted: string) => lines.flatMap(({ key, value }) => (key === wanted ? [value] : []));
-  const numberOf = (key: string) => Number.parseInt(valuesOf(key)[0] ?? '0') || 0;
+  const getValues = (wantedKey: string) => lines.flatMap(({ key, value }) => (key === wantedKey ? [value] : []));
+  const getNumber = (key: string) => Number.parseInt(getValues(key)[0] ?? '0') || 0;
   return {
-    format: valuesOf('format')[0] ?? 'file',
-    has: valuesOf('has').flatMap(readCount),
-    replaces: valuesOf('replaces').flatMap(readCount),
-    leftOut: valuesOf('left-out').map((text) => ({
+    format: getValues('format')[0] ?? 'file',
+    has: getValues('has').flatMap(parseCount),
+    replaces: getValues('replaces').flatMap(parseCount),
+    leftOut: getValues('left-out').map((text) => ({
       what: text.split(': ', 1)[0] ?? '',
       why: text.replace(/^.*?: /, ''),
     })),
-    notes: valuesOf('note'),
-    errors: lines.flatMap(({ key, value }) => (key === 'error' || key === 'loss' ? readError(value, key) : [])),
-    fix: valuesOf('fix').join(' ') || null,
-    memoryMiB: numberOf('memory'),
-    diskMiB: numberOf('disk'),
+    notes: getValues('note'),
+    errors: lines.flatMap(({ key, value }) => (key === 'error' || key === 'loss' ? parseError(value, key) : [])),
+    fix: getValues('fix').join(' ') || null,
+    memoryMiB: getNumber('memory'),
+    diskMiB: getNumber('disk'),
   };
 }
 
@@ -54,19 +54,19 @@ export function progressReader(onProgress: (text: string) => void): (output: str
   let unfinished = '';
   return (output) => {
     const lines = (unfinished + output).split('\n');
-    unfinished = lines.pop()?.slice(0, longestValue) ?? '';
+    unfinished = lines.pop()?.slice(0, maxValueLength) ?? '';
     const last = lines.findLast((line) => line.startsWith('progress '));
-    if (last !== undefined) onProgress(shownUpTo(last.slice('progress '.length), longestValue));
+    if (last !== undefined) onProgress(shownUpTo(last.slice('progress '.length), maxValueLength));
   };
 }
 
-function readCount(text: string): readonly DataCount[] {
+function parseCount(text: string): readonly DataCount[] {
   const [, count, kind] = /^(\d+) (.+)$/.exec(text) ?? [];
   if (kind === undefined || count === '0') return [];
   return [{ kind, count: Number(count), text: text.replace(/^(1 \w+)s$/, '$1') }];
 }
 
-function readError(text: string, key: 'error' | 'loss'): DataError {
+function parseError(text: string, key: 'error' | 'loss'): DataError {
   const [, file = '', line = '0', message = text] = /^(.*?):(\d+): (.*)$/.exec(text) ?? [];
   return { file, line: Number(line) || null, message, losesData: key === 'loss' };
 }

@@ -4,7 +4,10 @@ import { readDescription } from './description.ts';
 import { planScriptedLoad, requireAllMembers } from './scripted-load.ts';
 import { attemptScript, requireSuccess, scriptFile, type DataScripts } from './scripts.ts';
 
-/** `quorate data` for a product whose own tools in the nodes do the work. */
+/**
+ * Implements `quorate data` (saving and loading a database) with a recipe's bash scripts, which call the product's own
+ * tools in the nodes.
+ */
 export function scriptedData(scripts: DataScripts): RecipeData {
   const { database, accepts, switchOver } = scripts;
   return {
@@ -14,13 +17,13 @@ export function scriptedData(scripts: DataScripts): RecipeData {
     ...(switchOver && { switchOver }),
     save: async (server) => {
       const file = scriptFile(server, 'save');
-      const what = 'The data could not be saved';
+      const failurePrefix = 'The data could not be saved';
       const content = server.workspace.read(`cat ${file}`, server.signal);
-      const output = requireSuccess(await attemptScript(scripts, server, { script: 'save' }), what, server);
+      const output = requireSuccess(await attemptScript(scripts, server, { script: 'save' }), failurePrefix, server);
       if (/^format /m.test(output)) return { ...readDescription(output), content };
       const checked = await attemptScript(scripts, server, { script: 'check', input: file });
-      // What a load would leave out is still in the file.
-      return { ...readDescription(requireSuccess(checked, what, server)), leftOut: [], notes: [], content };
+      // The saved file is complete, so drop the check's remarks about what a load would leave out.
+      return { ...readDescription(requireSuccess(checked, failurePrefix, server)), leftOut: [], notes: [], content };
     },
     check: async (server, { name, add, requireMemory }) => {
       if (switchOver !== undefined) requireAllMembers(server.lab);

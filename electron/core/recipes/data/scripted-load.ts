@@ -27,7 +27,12 @@ interface CheckedFiles {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** The steps that load checked files with the scripts of a recipe. @throws LabError 'input/invalid' */
+/**
+ * Plans the load of checked files with a recipe's scripts: back up the present data, replace it, and roll back on
+ * failure. If the recipe has `switchOver`, every member loads the file and all switch to it together; otherwise only
+ * the writer loads it.
+ * @throws LabError 'input/invalid'
+ */
 export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, context: LoadContext): DataLoad {
   const { name, workspace, has, environment } = files;
   const { lab, writer, earlierData } = context;
@@ -47,8 +52,8 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     timeout: dataTimeoutMs,
     run: async (operator, task) => (await run({ lab, workspace, operator, ...task })) ?? '',
   });
-  const run = async (server: DataServer, call: ScriptCall, what: string) =>
-    requireSuccess(await attemptScript(scripts, server, call), what, server);
+  const run = async (server: DataServer, call: ScriptCall, failurePrefix: string) =>
+    requireSuccess(await attemptScript(scripts, server, call), failurePrefix, server);
   const switchSteps = (prefix: string) =>
     scripts.switchOver?.(lab).map((one) => ({ ...one, id: `${prefix}:${one.id}` })) ?? [];
 
@@ -57,17 +62,17 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   const distribute = async (server: DataServer) => {
     targets = members === null ? [{ workspace: server.workspace }] : await copyToMembers(server, members, context);
   };
-  const load = async (server: DataServer, variables: CheckedFiles['environment'], what: string) => {
+  const load = async (server: DataServer, variables: CheckedFiles['environment'], failurePrefix: string) => {
     const call = { script: 'load', environment: { ...variables, loadId: randomUUID().slice(0, 8) } } as const;
     const wasReplaced = mayBeReplaced;
     await context.noteSwitch(members === null);
     mayBeReplaced ||= members === null;
-    const loadOn = async ({ workspace: own, ...input }: LoadTarget) => {
-      const target = { ...server, workspace: own };
+    const loadOn = async ({ workspace: targetWorkspace, ...input }: LoadTarget) => {
+      const target = { ...server, workspace: targetWorkspace };
       const printed = await attemptScript(scripts, target, { ...call, ...input });
-      // A script that fails by itself has changed nothing, but a signal can arrive at any moment.
+      // A script that exits with an error has changed nothing, but one killed by a signal may have replaced the data.
       if (printed.exitCode > 0 && printed.exitCode <= notFoundCode) mayBeReplaced = wasReplaced;
-      return requireSuccess(printed, what, target);
+      return requireSuccess(printed, failurePrefix, target);
     };
     const [output = ''] = await allResults(targets.map(loadOn));
     mayBeReplaced = true;
@@ -78,7 +83,7 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
   const prepare = step('prepare', `Prepare ${name} beside the present data`, async (server) =>
     context.report(readDescription(await run(server, { script: 'prepare', environment }, notLoaded))),
   );
-  const keep = step('keep', 'Save the present data', async (server) => {
+  const backUp = step('keep', 'Save the present data', async (server) => {
     await distribute(server);
     await run(server, { script: 'save', environment }, 'The present data could not be saved');
     server.note('Copying it to this computer');
@@ -89,18 +94,20 @@ export function planScriptedLoad(scripts: DataScripts, files: CheckedFiles, cont
     return countWords(has);
   });
   const rollBack = (node: string) =>
-    step(rollbackStepId, 'Restore the earlier data', async (first) => {
-      const what = 'The earlier data could not be loaded';
-      const server = { ...first, workspace: await context.openWorkspace(node) };
+    step(rollbackStepId, 'Restore the earlier data', async (originalServer) => {
+      const failurePrefix = 'The earlier data could not be loaded';
+      const server = { ...originalServer, workspace: await context.openWorkspace(node) };
       await server.workspace.receive(earlierData.read());
       await placeFiles(server, ['earlier-data'], { unpacks: scripts.accepts.includes('archives') });
-      if (loadDependsOnCheck(scripts)) refuseIncomplete(await run(server, { script: 'check' }, what), what);
-      if (scripts.prepare !== null) refuseIncomplete(await run(server, { script: 'prepare' }, what), what);
+      if (loadDependsOnCheck(scripts))
+        refuseIncomplete(await run(server, { script: 'check' }, failurePrefix), failurePrefix);
+      if (scripts.prepare !== null)
+        refuseIncomplete(await run(server, { script: 'prepare' }, failurePrefix), failurePrefix);
       await distribute(server);
-      await load(server, {}, what);
+      await load(server, {}, failurePrefix);
     });
   return {
-    prepare: scripts.prepare === null ? [keep] : [prepare, keep],
+    prepare: scripts.prepare === null ? [backUp] : [prepare, backUp],
     replace: [replace, ...switchSteps('switch')],
     confirm: [],
     rollBack: (node) => (mayBeReplaced ? [rollBack(node), ...switchSteps('switch-back')] : []),
@@ -137,23 +144,24 @@ function copyToMembers(
 const loadDependsOnCheck = ({ accepts, prepare, check }: DataScripts): boolean =>
   accepts.length > 0 || prepare !== null || readsVariable(check, 'work');
 
-/** A rollback that loses data must not count as done, or the only complete file would be removed. */
-function refuseIncomplete(output: string, what: string): void {
+/** Fails a rollback that loses data. If it counted as done, the only complete backup would be removed. */
+function refuseIncomplete(output: string, failurePrefix: string): void {
   const loss = readDescription(output).errors.find(({ losesData }) => losesData);
-  if (loss !== undefined) throw new LabError('command/failed', `${what} completely: ${loss.message}`);
+  if (loss !== undefined) throw new LabError('command/failed', `${failurePrefix} completely: ${loss.message}`);
 }
 
 /**
- * The names of all members.
- * @throws LabError 'input/invalid' if one is away: it would come back with the old data, as another cluster
+ * Returns the names of all members.
+ * @throws LabError 'input/invalid' if one is down or disconnected: it would come back with the old data, as another
+ *   cluster
  */
 export function requireAllMembers(lab: Lab): readonly string[] {
   const members = viewOf(lab).nodes.filter(({ auxiliary, outside }) => auxiliary === undefined && outside !== true);
-  const away = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
-  if (away.length === 0) return members.map(({ name }) => name);
+  const unavailable = members.filter(({ state, cut }) => state !== 'running' || cut).map(({ name }) => name);
+  if (unavailable.length === 0) return members.map(({ name }) => name);
   throw new LabError(
     'input/invalid',
-    `Every member has to load the file, but ${listed(away)} ${plural(away.length, 'is', 'are')} away. Nothing was changed.`,
-    { field: 'lab', fix: `Bring ${listed(away)} back first.` },
+    `Every member has to load the file, but ${listed(unavailable)} ${plural(unavailable.length, 'is', 'are')} away. Nothing was changed.`,
+    { field: 'lab', fix: `Bring ${listed(unavailable)} back first.` },
   );
 }

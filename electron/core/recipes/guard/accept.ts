@@ -3,8 +3,9 @@ import type { Consent } from '../losses.ts';
 import type { Loss } from './copies.ts';
 
 /**
- * The one rule for all recipes: acknowledged writes are only erased with `force`, and never without saying how many.
- * @param instead a sentence that says how to keep the writes, in place of those of the losses
+ * Applies the guard's rule for all recipes: acknowledged writes are only erased with `force`, and never without
+ * reporting how many.
+ * @param instead a sentence that says how to keep the writes, which replaces the advice of the individual losses
  * @returns the sentences about what is lost, or null if nothing is
  * @throws LabError 'input/invalid' if something is lost without consent
  */
@@ -16,9 +17,9 @@ export function acceptLosses(
   if (losses.length === 0) return null;
   const sentences = [...new Set(losses.map(({ what }) => `${what}.`))].join(' ');
   if (force) return `Lost by force: ${sentences}`;
-  const ways = instead ?? [...new Set(losses.map((loss) => loss.instead))].join(' ');
+  const advice = instead ?? [...new Set(losses.map((loss) => loss.instead))].join(' ');
   throw new LabError('input/invalid', `Data would be lost. ${sentences}`, {
     reason: 'loses-data',
-    fix: howToForce === null ? ways : `${ways} To accept the loss: ${howToForce}`,
+    fix: howToForce === null ? advice : `${advice} To accept the loss: ${howToForce}`,
   });
 }

@@ -1,28 +1,33 @@
 import type { DatabaseView } from '../../../../shared/model/database.ts';
 import type { Pair } from './copies.ts';
 
-/** What a command is about to do to the copies of a database. */
+/**
+ * What a command is about to do to the replicas of a database. The guard checks each change for acknowledged writes
+ * that it would lose.
+ */
 export type Change = DatabaseChange | NodeRemoval;
 
-/** A node goes away with what only it stores outside the databases, e.g. instances. */
+/** A node is removed, along with the data that only it stores outside the databases, e.g. LXD instances. */
 type NodeRemoval = { readonly does: 'remove'; readonly node: string };
 
 type DatabaseChange = { readonly database: DatabaseView } & (
   | {
-      /** Another copy becomes the primary. */
+      /** Another replica becomes the primary. */
       readonly does: 'promote';
-      /** Without it, any that the manager or the operator chooses. */
+      /** The node to promote. If missing, it can be any that the failover manager or the administrator chooses. */
       readonly heir?: string;
-      /** Nodes that keep their copy and role, because they are beyond a partition. */
+      /** Nodes that keep their replica and role, because they are on the other side of a partition. */
       readonly except?: readonly string[];
-      /** Faults can take the best copy away first, so every other one has to be current, too. */
+      /** Set if faults can take the best replica away first, so every other one has to be up to date, too. */
       readonly afterFaults?: true;
     }
-  /** The copy on this node is erased, or replaced by that of the primary. `isNew`: it has never been a full member. */
+  /**
+   * The replica on this node is erased, or replaced by that of the primary. `isNew`: it has never been a full member.
+   */
   | { readonly does: 'erase'; readonly node: string; readonly isNew?: boolean }
   /**
-   * The server on this node is killed. `returnsAsItWas`: it starts again before another copy has taken over, or all
-   * copies start again.
+   * The server on this node is killed. `returnsAsItWas`: it restarts in its old role, because no other replica has
+   * taken over yet, or all replicas restart.
    */
   | { readonly does: 'crash'; readonly node: string; readonly returnsAsItWas: boolean }
   /**
@@ -31,22 +36,23 @@ type DatabaseChange = { readonly database: DatabaseView } & (
    */
   | { readonly does: 'demote'; readonly node: string }
   /**
-   * The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. `isImplied`: the user
-   * has asked for something else.
+   * The server on this node starts or restarts. `keepsMemory`: it is only resumed or reconnected. `isImplied`: the
+   * start is a side effect of what the user requested.
    */
   | { readonly does: 'start'; readonly node: string; readonly keepsMemory?: boolean; readonly isImplied?: boolean }
   /**
-   * A manager gets this node back, whose links were cut. `after`: only when a fault ends by itself, during which one of
-   * these nodes takes over.
+   * The cut links of this node are healed, so the failover manager can reach it again. `after`: this happens only when
+   * a timed fault ends, during which one of these nodes takes over.
    */
   | { readonly does: 'reunite'; readonly node: string; readonly after?: readonly string[] }
   /** The servers on these nodes shut down together. */
   | { readonly does: 'stop'; readonly nodes: readonly string[] }
   /**
-   * For a product that chooses the copies itself, because it stops the writes and compares again. They need not be
-   * connected then.
+   * The replica of `source` is replaced by that of `survivor`. For a product that chooses the replicas itself, because
+   * it stops the writes and compares again. The two need not be connected then.
    */
   | ({ readonly does: 'replace' } & Pair)
 );
 
+/** The member of {@link GuardedChange} with this value of `does`. */
 export type ChangeOf<D extends Change['does']> = Extract<Change, { readonly does: D }>;

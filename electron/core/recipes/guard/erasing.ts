@@ -9,90 +9,104 @@ import type { ChangeOf } from './changes.ts';
 import type { Copies, Loss, Pair } from './copies.ts';
 import { wasPrimary } from './promotion.ts';
 
-/** What would be lost with the copy on one node. */
+/**
+ * Returns the data that would be lost if the replica on one node were erased. A replica that cannot be compared with
+ * another counts as a loss.
+ */
 export async function lossesOfErasing(
   operator: Operator,
   { database, node, isNew = false }: ChangeOf<'erase'>,
-  copies: Copies,
+  comparer: Copies,
 ): Promise<readonly Loss[]> {
-  const own = replicaOn(database, node);
-  if (own === undefined || own.kind === 'none') return [];
+  const replica = replicaOn(database, node);
+  if (replica === undefined || replica.kind === 'none') return [];
   const { short } = database;
-  const save = `Save what you need from ${node} first.`;
-  const loss = (what: string, instead = save) => [{ what, instead }];
-  const ownCluster = `${node} is in another cluster of ${short} than the other nodes, which lack all its writes`;
-  // A majority has every acknowledged write of its own cluster.
-  if (hasVotes(database)) return foreignIn(database).includes(own) ? loss(ownCluster) : [];
+  const saveAdvice = `Save what you need from ${node} first.`;
+  const loss = (what: string, instead = saveAdvice) => [{ what, instead }];
+  const foreignClusterMessage = `${node} is in another cluster of ${short} than the other nodes, which lack all its writes`;
+  // In a quorum-based database the majority has every acknowledged write, unless this replica belongs to another
+  // cluster.
+  if (hasVotes(database)) return foreignIn(database).includes(replica) ? loss(foreignClusterMessage) : [];
   const primaries = tallyOf(database).leaders.flatMap((one) => (one === node ? [] : (replicaOn(database, one) ?? [])));
   const [primary] = primaries;
-  if (copies.compares === undefined && primaries.length !== 1) {
+  // This recipe can only compare a replica with the primary, so there must be exactly one.
+  if (comparer.compares === undefined && primaries.length !== 1) {
     const why =
       primary === undefined ? `No other node is ${copyWords(database).theActive} of ${short}` : `${short} is split`;
     return loss(`${why}, so ${node} may have the newest copy`, 'Repair the cluster first.');
   }
-  if (own.clusterId !== null && primary?.clusterId != null && own.clusterId !== primary.clusterId)
-    return loss(ownCluster);
-  const mayHaveMore = own.answers
-    ? own.kind === 'active' || (own.kind === 'standby' && !isNew)
-    : wasPrimary(database, own);
-  const unreplicated = [(mayHaveMore ? await copies.unreplicated?.(operator, database, node) : null) ?? []].flat();
-  if (own.leads !== true && isNew) return unreplicated;
-  if (await hasNothingOwn(operator, database, own, primary, copies)) return unreplicated;
-  const followers = database.replicas.filter((one) => one !== own && one.answers && one.leads === false);
-  const keepers = [...primaries, ...(copies.compares === undefined ? [] : followers)].map((one) => one.node);
-  const [keeper] = keepers;
-  if (keeper === undefined)
+  if (replica.clusterId !== null && primary?.clusterId != null && replica.clusterId !== primary.clusterId)
+    return loss(foreignClusterMessage);
+  // Data that is never replicated, e.g. unlogged tables, is lost even if another replica has every write.
+  const mayHaveUnreplicatedData = replica.answers
+    ? replica.kind === 'active' || (replica.kind === 'standby' && !isNew)
+    : wasPrimary(database, replica);
+  const unreplicated = [
+    (mayHaveUnreplicatedData ? await comparer.unreplicated?.(operator, database, node) : null) ?? [],
+  ].flat();
+  if (replica.leads !== true && isNew) return unreplicated;
+  if (await hasNoUniqueWrites(operator, database, replica, primary, comparer)) return unreplicated;
+  // The replica may have unique writes, so look for another one that has them all.
+  const followers = database.replicas.filter((one) => one !== replica && one.answers && one.leads === false);
+  const survivors = [...primaries, ...(comparer.compares === undefined ? [] : followers)].map((one) => one.node);
+  const [survivor] = survivors;
+  if (survivor === undefined)
     return [
       ...loss(`No other server of ${short} responds, so ${node} may have the only copy`, 'Start another server first.'),
       ...unreplicated,
     ];
-  const runs = own.kind !== 'gone' && own.kind !== 'frozen';
-  if (!own.answers && !(runs && copies.compares === 'running nodes'))
+  const isRunning = replica.kind !== 'gone' && replica.kind !== 'frozen';
+  if (!replica.answers && !(isRunning && comparer.compares === 'running nodes'))
     return [
       ...loss(
-        `${node} ${runs ? 'does not respond' : 'is not running'}, so it is unknown whether it has writes of ${short} that ${keeper} lacks`,
+        `${node} ${isRunning ? 'does not respond' : 'is not running'}, so it is unknown whether it has writes of ${short} that ${survivor} lacks`,
         `Bring ${node} back first.`,
       ),
       ...unreplicated,
     ];
-  const what = await lackedByAll(operator, { database, source: node }, keepers, copies);
-  return [...(what === null ? [] : loss(what)), ...unreplicated];
-}
-
-/** What the first keeper lacks. Null if any of them has everything. */
-export async function lackedByAll(
-  operator: Operator,
-  from: Omit<Pair, 'keeper'>,
-  keepers: readonly string[],
-  copies: Copies,
-): Promise<string | null> {
-  let first: string | null = null;
-  for (const keeper of keepers) {
-    const what = await copies.lacks(operator, { ...from, keeper });
-    if (what === null) return null;
-    first ??= what;
-  }
-  return first;
-}
-
-async function hasNothingOwn(
-  operator: Operator,
-  database: DatabaseView,
-  own: Replica,
-  primary: Replica | undefined,
-  copies: Copies,
-): Promise<boolean> {
-  if (own.answers && inSync(database).includes(own)) return true;
-  if (copies.hasNothingOwn !== undefined) return copies.hasNothingOwn(operator, database, own, primary);
-  return own.leads !== true && primary !== undefined && !mayHaveOwnWrites(database, own, primary);
+  const missingWrites = await lackedByAll(operator, { database, source: node }, survivors, comparer);
+  return [...(missingWrites === null ? [] : loss(missingWrites)), ...unreplicated];
 }
 
 /**
- * After the promotion of a copy that was behind, the others cannot follow, and have the only copies of the last writes.
+ * Compares the source with each survivor. Returns null if any of them has all its writes, and otherwise what the first
+ * one is missing.
  */
-function mayHaveOwnWrites(database: DatabaseView, own: Replica, primary: Replica): boolean {
-  if (!own.answers && own.leads === false) return false;
+export async function lackedByAll(
+  operator: Operator,
+  from: Omit<Pair, 'keeper'>,
+  survivors: readonly string[],
+  comparer: Copies,
+): Promise<string | null> {
+  let firstMissing: string | null = null;
+  for (const survivor of survivors) {
+    const missingWrites = await comparer.lacks(operator, { ...from, keeper: survivor });
+    if (missingWrites === null) return null;
+    firstMissing ??= missingWrites;
+  }
+  return firstMissing;
+}
+
+/** Whether a replica is known to have no write that the primary lacks, so that no comparison is needed. */
+async function hasNoUniqueWrites(
+  operator: Operator,
+  database: DatabaseView,
+  replica: Replica,
+  primary: Replica | undefined,
+  comparer: Copies,
+): Promise<boolean> {
+  if (replica.answers && inSync(database).includes(replica)) return true;
+  if (comparer.hasNothingOwn !== undefined) return comparer.hasNothingOwn(operator, database, replica, primary);
+  return replica.leads !== true && primary !== undefined && !mayHaveOwnWrites(database, replica, primary);
+}
+
+/**
+ * Whether a follower may have writes that the primary lacks. After the promotion of a lagging replica, the other
+ * replicas cannot follow it, and have the only copies of the last writes.
+ */
+function mayHaveOwnWrites(database: DatabaseView, replica: Replica, primary: Replica): boolean {
+  if (!replica.answers && replica.leads === false) return false;
   if (database.promotedBy === undefined) return true;
-  // A manager makes every copy follow, so only one that an earlier primary has left can differ.
-  return primary.term !== null && (own.term ?? 1) < primary.term;
+  // A failover manager makes every replica follow the primary, so only one that is still on an earlier term can differ.
+  return primary.term !== null && (replica.term ?? 1) < primary.term;
 }

@@ -6,8 +6,9 @@ import { guardSteps } from './guard.ts';
 import type { Leaving } from '../lab.ts';
 
 /**
- * The guard in front of removing or resetting a node, for the databases with votes of any recipe. Only a server of
- * another cluster has writes that a majority lacks. Recipes guard their other databases, whose copies they can compare.
+ * Builds the guard step that runs before a node is removed or reset, for the quorum-based databases of any recipe. Only
+ * a server that belongs to another cluster can have writes that the majority lacks. Recipes guard their other databases
+ * themselves, because they can compare those replicas.
  */
 export function foreignVoterGuard(lab: Pick<Lab, 'request' | 'view'> & Leaving): readonly Step[] {
   const { view, node } = lab;

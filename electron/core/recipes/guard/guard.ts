@@ -11,27 +11,28 @@ import { lossesOfPromotion } from './promotion.ts';
 import { lossesOfStart, lossesOfTakeover } from './starting.ts';
 import { lossesOfStop } from './stopping.ts';
 
-/** What the guard is asked. */
+/** The input of the guard: the planned changes, and whether the user accepts losses. */
 export interface Guarded {
   readonly changes: readonly Change[];
-  /** Without them, copies cannot be compared, so none counts as current. */
+  /** The recipe's comparer. If there is none, no replica counts as up to date. */
   readonly copies: Copies | undefined;
   readonly consent: Consent;
   /**
-   * A sentence that says how to keep the writes, if the product knows a better way than the guard. A function gets the
-   * changes that lose any.
+   * A sentence that says how to keep the writes, if the recipe has better advice than the guard. A function gets the
+   * changes that would lose data.
    */
   readonly instead?: string | ((losing: readonly Change[]) => string | null);
 }
 
-/** Copies that cannot be compared, so that none counts as current. */
+/** The comparer for recipes that cannot compare replicas. It reports every pair as possibly different. */
 export const uncompared: Copies = {
   lacks: (_operator, { source, keeper }) =>
     Promise.resolve(`It is unknown whether ${keeper} has the writes of ${source}`),
 };
 
 /**
- * The one check before anything changes a primary, or erases or replaces a copy (docs/headline.md).
+ * The guard: the single check for lost writes that runs before anything changes a primary, or erases or replaces a
+ * replica (docs/headline.md).
  * @returns the sentences about what is lost by force, or null if nothing is
  * @throws LabError 'input/invalid' if something would be lost without consent
  */
@@ -42,9 +43,9 @@ export async function guard(
   const losses: Loss[] = [];
   const losing: Change[] = [];
   for (const change of changes) {
-    const own = await lossesOf(operator, change, copies ?? uncompared);
-    losses.push(...own);
-    if (own.length > 0) losing.push(change);
+    const changeLosses = await findLosses(operator, change, copies ?? uncompared);
+    losses.push(...changeLosses);
+    if (changeLosses.length > 0) losing.push(change);
   }
   return acceptLosses(losses, consent, (typeof instead === 'function' ? instead(losing) : instead) ?? null);
 }
@@ -52,47 +53,51 @@ export async function guard(
 /** A step in which the guard runs. */
 export type GuardStep = StepOf<'procedure'>;
 
-/** {@link guard} as a step of a plan. None if there are no changes. */
-export function guardSteps(id: string, guarded: Guarded, title = titleOf(guarded.changes)): readonly GuardStep[] {
-  if (guarded.changes.length === 0) return [];
-  return [procedureStep(id, title, async (operator) => (await guard(operator, guarded)) ?? 'No write is at risk.')];
+/** Wraps {@link runGuard} in a step of a plan. Returns no step if there are no changes. */
+export function guardSteps(
+  id: string,
+  request: Guarded,
+  title = buildStepTitle(request.changes),
+): readonly GuardStep[] {
+  if (request.changes.length === 0) return [];
+  return [procedureStep(id, title, async (operator) => (await guard(operator, request)) ?? 'No write is at risk.')];
 }
 
-function titleOf(changes: readonly Change[]): string {
-  const heirs = changes.flatMap((one) =>
+function buildStepTitle(changes: readonly Change[]): string {
+  const candidates = changes.flatMap((one) =>
     one.does === 'promote' ? [one.heir] : one.does === 'replace' ? [one.keeper] : [],
   );
-  const [heir, another] = new Set(heirs);
-  if (heirs.length > 0)
-    return `Check that ${heir === undefined || another !== undefined ? 'each successor' : heir} has every write`;
+  const [candidate, another] = new Set(candidates);
+  if (candidates.length > 0)
+    return `Check that ${candidate === undefined || another !== undefined ? 'each successor' : candidate} has every write`;
   return `Check what only ${listed([...new Set(changes.flatMap((one) => ('node' in one ? one.node : [])))])} has`;
 }
 
-async function lossesOf(operator: Operator, change: Change, copies: Copies): Promise<readonly Loss[]> {
+async function findLosses(operator: Operator, change: Change, comparer: Copies): Promise<readonly Loss[]> {
   switch (change.does) {
     case 'promote':
-      return lossesOfPromotion(operator, change, copies);
+      return lossesOfPromotion(operator, change, comparer);
     case 'erase':
-      return lossesOfErasing(operator, change, copies);
+      return lossesOfErasing(operator, change, comparer);
     case 'start':
-      return lossesOfStart(operator, change, copies);
+      return lossesOfStart(operator, change, comparer);
     case 'reunite':
-      return lossesOfTakeover(operator, change, copies);
+      return lossesOfTakeover(operator, change, comparer);
     case 'stop':
-      return lossesOfStop(operator, change, copies);
+      return lossesOfStop(operator, change, comparer);
     case 'demote':
-      return [(await copies.unreplicated?.(operator, change.database, change.node)) ?? []].flat();
+      return [(await comparer.unreplicated?.(operator, change.database, change.node)) ?? []].flat();
     case 'remove':
-      return [(await copies.stored?.(operator, change.node)) ?? []].flat();
+      return [(await comparer.stored?.(operator, change.node)) ?? []].flat();
     case 'crash': {
       const { database, node, returnsAsItWas } = change;
-      const unreplicated = await copies.unreplicated?.(operator, database, node);
-      const unsaved = returnsAsItWas ? await copies.unsaved?.(operator, database, node) : null;
+      const unreplicated = await comparer.unreplicated?.(operator, database, node);
+      const unsaved = returnsAsItWas ? await comparer.unsaved?.(operator, database, node) : null;
       return [unreplicated ?? [], unsaved ?? []].flat();
     }
     case 'replace': {
-      const what = await copies.lacks(operator, change);
-      return what === null ? [] : [{ what, instead: `Save them on ${change.source} first.` }];
+      const missingWrites = await comparer.lacks(operator, change);
+      return missingWrites === null ? [] : [{ what: missingWrites, instead: `Save them on ${change.source} first.` }];
     }
     default:
       return assertNever(change);

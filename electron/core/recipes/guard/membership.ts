@@ -7,16 +7,17 @@ import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 import { replicaOn } from '../promote-by-hand.ts';
 import { afterLeaving } from '../../../../shared/verdict/resizing.ts';
 
-const formedIn = ({ databases }: Pick<LabView, 'databases'>) =>
+/** Lists the databases that exist on at least one node. */
+const listFormedDatabases = ({ databases }: Pick<LabView, 'databases'>) =>
   databases.filter(({ replicas }) => replicas.some(({ kind }) => kind !== 'none'));
 
 /**
- * The guard in front of a join, in every recipe.
+ * Checks that the cluster can accept a new node. Every recipe runs this before a join.
  * @throws LabError 'input/invalid' unless each database has a quorum or one primary
  */
 export function refuseJoin(view: Pick<LabView, 'databases'>): void {
-  for (const database of formedIn(view)) {
-    const [why, fix] = obstacleIn(database) ?? [];
+  for (const database of listFormedDatabases(view)) {
+    const [why, fix] = findJoinObstacle(database) ?? [];
     if (fix !== undefined)
       throw new LabError('input/invalid', `No node can join, because ${database.short} ${why}.`, {
         field: 'node',
@@ -25,13 +26,14 @@ export function refuseJoin(view: Pick<LabView, 'databases'>): void {
   }
 }
 
-/** Why {@link refuseJoin} would refuse, or null. */
+/** Returns why {@link refuseJoin} would refuse, or null if it would not. */
 export function whyNoJoin(view: Pick<LabView, 'databases'>): string | null {
-  const database = formedIn(view).find((one) => obstacleIn(one) !== null);
-  return database === undefined ? null : `${database.short} ${obstacleIn(database)?.[0]}`;
+  const database = listFormedDatabases(view).find((one) => findJoinObstacle(one) !== null);
+  return database === undefined ? null : `${database.short} ${findJoinObstacle(database)?.[0]}`;
 }
 
-function obstacleIn(database: DatabaseView): readonly [why: string, fix: string] | null {
+/** Returns why a database cannot accept a new member, and how to repair that. Null if it can. */
+function findJoinObstacle(database: DatabaseView): readonly [why: string, fix: string] | null {
   const { state, answering, voters, needed } = tallyOf(database);
   if (state === 'quorum') return null;
   if (state === 'split') return ['is split', 'Repair the cluster first.'];
@@ -50,12 +52,12 @@ function obstacleIn(database: DatabaseView): readonly [why: string, fix: string]
 }
 
 /**
- * The guard in front of a retry or an undo that erases a new node. Such a node can have its vote before its join has
- * ended.
+ * The check before a retry or an undo erases a new node. Such a node can already have a vote although its join has not
+ * finished.
  * @returns why the cluster may not work without this node's disk, or null
  */
 export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): string | null {
-  for (const database of formedIn(view)) {
+  for (const database of listFormedDatabases(view)) {
     if (replicaOn(database, node)?.kind === 'none') continue;
     const { state, members, voting, needed, leader } = tallyOf(database);
     if (state === 'unknown') return `${node} is kept, because it is unknown whether ${database.short} needs it`;
@@ -68,7 +70,7 @@ export function whyStillNeeded(view: Pick<LabView, 'databases'>, node: string): 
 }
 
 /**
- * The guard in front of an undo that lets a new node leave.
+ * The check before an undo makes a new node leave the cluster.
  * @returns why the remaining voters would have no quorum, or null
  */
 export function whyCannotLeave({ databases }: Pick<LabView, 'databases'>, node: string): string | null {

@@ -2,7 +2,7 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { Copies, Digest, Pair } from './copies.ts';
 
-/** A digest, or null if the copy cannot be read. @throws LabError 'cancelled' */
+/** Returns the digest of a replica's data, or null if the replica cannot be read. @throws LabError 'cancelled' */
 export async function digestIfReadable(digest: Digest, operator: Operator, node: string): Promise<string | null> {
   try {
     return await digest(operator, node);
@@ -13,25 +13,29 @@ export async function digestIfReadable(digest: Digest, operator: Operator, node:
 }
 
 /**
- * Whether a copy has nothing of its own but rows of test clients: the rest of its data is the same as on the keeper, or
- * is what the primary had passed on before the fault. Null if it cannot be read.
- * @param before the digest of that; null if it is not known
+ * Whether the only unique data on `source` is rows of Quorate's test clients, which may be discarded. Digests leave
+ * those rows out, so this holds if the source's digest equals the survivor's, or the one from before the fault. Returns
+ * null if the source cannot be read.
+ * @param digestBeforeFault the digest of what the primary had replicated before the fault; null if it is not known
  */
 export async function hasOnlyTestRows(
   digest: Digest,
   operator: Operator,
-  { source, keeper }: { readonly source: string; readonly keeper: string | null },
-  before: string | null,
+  { source, keeper: survivor }: { readonly source: string; readonly keeper: string | null },
+  digestBeforeFault: string | null,
 ): Promise<boolean | null> {
-  const own = await digestIfReadable(digest, operator, source);
-  if (own === null) return null;
-  return own === before || (keeper !== null && own === (await digestIfReadable(digest, operator, keeper)));
+  const sourceDigest = await digestIfReadable(digest, operator, source);
+  if (sourceDigest === null) return null;
+  return (
+    sourceDigest === digestBeforeFault ||
+    (survivor !== null && sourceDigest === (await digestIfReadable(digest, operator, survivor)))
+  );
 }
 
 /**
- * For an old primary that cannot be made to refuse writes, and has only test rows so far. If the keeper's data has
- * changed, other clients are at work, and their next write can arrive after the comparison.
- * @returns a sentence without its full stop; null if no other client has written
+ * Checks an old primary that cannot be made read-only, and whose only unique data so far is test rows. If its digest
+ * differs from the survivor's, other clients are writing, and their next write could reach it after the comparison.
+ * @returns the risk in a sentence without its full stop; null if no other client has written
  */
 export async function whyStillAtRisk(
   digest: Digest,
@@ -43,12 +47,18 @@ export async function whyStillAtRisk(
 }
 
 /**
- * Copies for which the rows of test clients are no loss; see {@link hasOnlyTestRows}.
- * @param canHold see {@link whyStillAtRisk}
+ * Wraps a comparer so that the rows of test clients do not count as a loss; see {@link hasOnlyTestRows}.
+ * @param canHoldWrites whether the recipe can make the old primary read-only; see {@link explainConcurrentWriteRisk}
  */
-export const besidesTestRows = (copies: Copies, digest: Digest, before: string | null, canHold: boolean): Copies => ({
+export const besidesTestRows = (
+  comparer: Copies,
+  digest: Digest,
+  digestBeforeFault: string | null,
+  canHoldWrites: boolean,
+): Copies => ({
   lacks: async (operator, pair) => {
-    if ((await hasOnlyTestRows(digest, operator, pair, before)) !== true) return copies.lacks(operator, pair);
-    return canHold ? null : whyStillAtRisk(digest, operator, pair);
+    if ((await hasOnlyTestRows(digest, operator, pair, digestBeforeFault)) !== true)
+      return comparer.lacks(operator, pair);
+    return canHoldWrites ? null : whyStillAtRisk(digest, operator, pair);
   },
 });

@@ -10,75 +10,94 @@ import type { Copies, Loss } from './copies.ts';
 
 type Promotion = ChangeOf<'promote'>;
 
-/** What a change of the primary would lose. A majority only elects a server that has every acknowledged write. */
+/**
+ * Returns the data that would be lost if another replica became the primary. Nothing is lost in a quorum-based
+ * database, because a majority only elects a server that has every acknowledged write.
+ */
 export async function lossesOfPromotion(
   operator: Operator,
   change: Promotion,
-  copies: Copies,
+  comparer: Copies,
 ): Promise<readonly Loss[]> {
-  const { database, heir, except = [], afterFaults } = change;
+  const { database, heir: requestedNode, except = [], afterFaults } = change;
   if (hasVotes(database)) return [];
-  const near = database.replicas.filter(({ node }) => !except.includes(node));
-  const primaries = tallyOf(database).leaders.filter((node) => node !== heir && !except.includes(node));
-  const heirs =
-    heir === undefined ? promotable(database) : near.filter(({ node, leads }) => node === heir && leads !== true);
-  if (heirs.length === 0) return [];
-  const each: (readonly Loss[])[] = [];
-  for (const one of heirs) each.push(await lossesWith(operator, change, { heir: one, near, primaries }, copies));
-  const choosesWell = database.promotesInSync === true && afterFaults !== true;
-  const losses = choosesWell && each.some((own) => own.length === 0) ? [] : each.flat();
-  const silent = near.filter((one) => !one.answers && wasPrimary(database, one)).map(({ node }) => node);
-  for (const node of primaries.length > 0 ? primaries : silent)
-    losses.push(...[(await copies.unreplicated?.(operator, database, node)) ?? []].flat());
-  return [...losses, ...(primaries.length === 0 ? lostPrimary(database, near, heirs) : [])];
+  const reachable = database.replicas.filter(({ node }) => !except.includes(node));
+  const primaries = tallyOf(database).leaders.filter((node) => node !== requestedNode && !except.includes(node));
+  const candidates =
+    requestedNode === undefined
+      ? promotable(database)
+      : reachable.filter(({ node, leads }) => node === requestedNode && leads !== true);
+  if (candidates.length === 0) return [];
+  const lossesByCandidate: (readonly Loss[])[] = [];
+  for (const one of candidates)
+    lossesByCandidate.push(
+      await findCandidateLosses(operator, change, { heir: one, near: reachable, primaries }, comparer),
+    );
+  // A manager that only promotes replicas in sync needs just one safe candidate. Otherwise any can be chosen.
+  const choosesInSync = database.promotesInSync === true && afterFaults !== true;
+  const losses =
+    choosesInSync && lossesByCandidate.some((candidateLosses) => candidateLosses.length === 0)
+      ? []
+      : lossesByCandidate.flat();
+  const unresponsive = reachable.filter((one) => !one.answers && wasPrimary(database, one)).map(({ node }) => node);
+  for (const node of primaries.length > 0 ? primaries : unresponsive)
+    losses.push(...[(await comparer.unreplicated?.(operator, database, node)) ?? []].flat());
+  return [...losses, ...(primaries.length === 0 ? findUnresponsivePrimaryLosses(database, reachable, candidates) : [])];
 }
 
-/** For a copy that does not respond. If Quorate has not seen its role, its followers still name it. */
-export const wasPrimary = ({ replicas }: DatabaseView, own: Replica): boolean =>
-  returnsLeading(own) ?? replicas.some(({ sync }) => sync?.node === own.node);
+/**
+ * Whether a replica that does not respond was the primary. If Quorate has not observed its role, it counts as the
+ * primary if a follower still names it as its source.
+ */
+export const wasPrimary = ({ replicas }: DatabaseView, replica: Replica): boolean =>
+  returnsLeading(replica) ?? replicas.some(({ sync }) => sync?.node === replica.node);
 
-interface Parties {
+interface PromotionRoles {
   readonly heir: Replica;
-  /** The copies that follow the heir afterwards. */
+  /** The replicas on the candidate's side of any partition, which follow it afterwards. */
   readonly near: readonly Replica[];
   readonly primaries: readonly string[];
 }
 
-async function lossesWith(
+/** Returns the data that would be lost if this one candidate were promoted. */
+async function findCandidateLosses(
   operator: Operator,
-  { database, heir: named }: Promotion,
-  { heir, near, primaries }: Parties,
-  copies: Copies,
+  { database, heir: requestedNode }: Promotion,
+  { heir: candidate, near: reachable, primaries }: PromotionRoles,
+  comparer: Copies,
 ): Promise<readonly Loss[]> {
-  const { node: keeper } = heir;
+  const { node: survivor } = candidate;
   const repair =
-    named === undefined && database.promotedBy !== undefined
-      ? `Repair the replication of ${keeper} first, or keep ${database.promotedBy} from promoting it.`
-      : `Repair the replication of ${keeper} first.`;
-  const chosen = named === undefined ? `${keeper} could be promoted, but` : keeper;
-  if (!heir.answers)
+    requestedNode === undefined && database.promotedBy !== undefined
+      ? `Repair the replication of ${survivor} first, or keep ${database.promotedBy} from promoting it.`
+      : `Repair the replication of ${survivor} first.`;
+  const subject = requestedNode === undefined ? `${survivor} could be promoted, but` : survivor;
+  if (!candidate.answers)
     return [
       {
-        what: `${chosen} does not respond, so it is unknown which writes of ${database.short} it has`,
+        what: `${subject} does not respond, so it is unknown which writes of ${database.short} it has`,
         instead: repair,
       },
     ];
-  // A follower has nothing that its primary lacks.
-  const others = near.filter((one) => one !== heir && one.answers && one.kind === 'standby').map(({ node }) => node);
+  // A follower has nothing that its primary lacks, so the other standbys are only compared if there is no primary.
+  const otherStandbys = reachable
+    .filter((one) => one !== candidate && one.answers && one.kind === 'standby')
+    .map(({ node }) => node);
   const losses: Loss[] = [];
-  for (const source of primaries.length > 0 ? primaries : others) {
-    const what = await copies.lacks(operator, { database, source, keeper });
+  for (const source of primaries.length > 0 ? primaries : otherStandbys) {
+    const what = await comparer.lacks(operator, { database, source, keeper: survivor });
     if (what !== null)
       losses.push({ what, instead: primaries.length > 0 ? repair : `Promote the node with the newest copy.` });
   }
-  const why = primaries.length === 0 ? null : whyApart(heir, database);
+  // A candidate that does not replicate is unsafe even if it is up to date, because the primary keeps accepting writes.
+  const why = primaries.length === 0 ? null : explainNotReplicating(candidate, database);
   if (why === null) return losses;
   const meanwhile = losses.length === 0 ? ', so it would lack the writes that arrive meanwhile' : '';
-  return [{ what: `${chosen} does not replicate (${why})${meanwhile}`, instead: repair }, ...losses];
+  return [{ what: `${subject} does not replicate (${why})${meanwhile}`, instead: repair }, ...losses];
 }
 
-/** Why new writes are not known to reach a copy. Null if they do. */
-function whyApart(replica: Replica, database: DatabaseView): string | null {
+/** Returns why new writes are not known to reach a replica, or null if they do. */
+function explainNotReplicating(replica: Replica, database: DatabaseView): string | null {
   const following = followingOf(replica, database);
   if (following === null) return `it is ${replica.role ?? replica.kind}`;
   if (following.state === 'follows' || following.state === 'behind') return null;
@@ -86,22 +105,29 @@ function whyApart(replica: Replica, database: DatabaseView): string | null {
 }
 
 /**
- * A manager replaces the copy of an old primary as soon as that is back. Where a person promotes, it stays until it is
- * compared.
+ * Reports the last writes of an unresponsive primary as a loss if there is a failover manager (Patroni, Sentinel,
+ * Pacemaker), which overwrites that replica as soon as it is back. With manual promotion nothing is lost yet: the
+ * replica stays as it is until it has been compared.
  */
-function lostPrimary(database: DatabaseView, near: readonly Replica[], heirs: readonly Replica[]): readonly Loss[] {
+function findUnresponsivePrimaryLosses(
+  database: DatabaseView,
+  reachable: readonly Replica[],
+  candidates: readonly Replica[],
+): readonly Loss[] {
   const { promotedBy, short } = database;
-  const silent = near.filter(({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false);
-  if (promotedBy === undefined || silent.length === 0) return [];
-  const followed = silent.filter(({ node, leads }) => leads === true || near.some(({ sync }) => sync?.node === node));
-  const nodes = (followed.length > 0 ? followed : silent).map(({ node }) => node);
-  const keepers = listed(
-    heirs.map(({ node }) => node),
+  const unresponsive = reachable.filter(({ answers, kind, leads }) => !answers && kind !== 'none' && leads !== false);
+  if (promotedBy === undefined || unresponsive.length === 0) return [];
+  const followed = unresponsive.filter(
+    ({ node, leads }) => leads === true || reachable.some(({ sync }) => sync?.node === node),
+  );
+  const nodes = (followed.length > 0 ? followed : unresponsive).map(({ node }) => node);
+  const candidateNames = listed(
+    candidates.map(({ node }) => node),
     'or',
   );
   return [
     {
-      what: `${copyWords(database).theActive.replace('t', 'T')} of ${short} does not respond, so it is unknown which of its last writes ${keepers} lacks. ${promotedBy} erases them when it is back`,
+      what: `${copyWords(database).theActive.replace('t', 'T')} of ${short} does not respond, so it is unknown which of its last writes ${candidateNames} lacks. ${promotedBy} erases them when it is back`,
       instead: `Bring ${listed(nodes)} back first.`,
     },
   ];

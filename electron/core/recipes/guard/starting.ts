@@ -11,29 +11,40 @@ import type { Copies, Loss } from './copies.ts';
 type Start = ChangeOf<'start'>;
 
 /**
- * What is lost if a server comes back with less than the others have, and they copy it. A majority never follows such a
- * server.
+ * Returns the data that would be lost if a server started with fewer writes than the others, and they then replicated
+ * from it. Nothing is lost in a quorum-based database, because a majority never follows such a server.
  */
-export async function lossesOfStart(operator: Operator, change: Start, copies: Copies): Promise<readonly Loss[]> {
+export async function lossesOfStart(operator: Operator, change: Start, comparer: Copies): Promise<readonly Loss[]> {
   const { database, node, keepsMemory } = change;
   if (hasVotes(database)) return [];
   const { leaders } = tallyOf(database);
-  const takeover = await lossesOfTakeover(operator, change, copies);
-  const own = replicaOn(database, node);
-  const emptied =
-    keepsMemory === true || own === undefined
+  const takeoverLosses = await lossesOfTakeover(operator, change, comparer);
+  const replica = replicaOn(database, node);
+  const emptyStartLoss =
+    keepsMemory === true || replica === undefined
       ? null
       : await (leaders.includes(node)
-          ? lossOfRestart(operator, change, copies)
-          : lossOfFollowers(operator, change, own, copies));
-  return [takeover, emptied ?? [], (await lossOfGivenUp(operator, change, copies)) ?? []].flat();
+          ? findRestartLoss(operator, change, comparer)
+          : findFollowerLoss(operator, change, replica, comparer));
+  return [
+    takeoverLosses,
+    emptyStartLoss ?? [],
+    (await findPendingFailoverLoss(operator, change, comparer)) ?? [],
+  ].flat();
 }
 
-/** A manager that is looking for a successor takes the first copy that it gets, however old. */
-async function lossOfGivenUp(operator: Operator, { database, node }: Start, copies: Copies): Promise<Loss | null> {
+/**
+ * Reports a loss if the failover manager (Patroni, Sentinel, Pacemaker) is about to replace the primary: it then
+ * promotes the first replica that comes back, however stale.
+ */
+async function findPendingFailoverLoss(
+  operator: Operator,
+  { database, node }: Start,
+  comparer: Copies,
+): Promise<Loss | null> {
   const primary = database.replicas.find(({ answers, leads, cut }) => answers && leads && cut !== true)?.node;
   if (primary === undefined || primary === node) return null;
-  const why = (await copies.givenUp?.(operator, database, primary)) ?? null;
+  const why = (await comparer.givenUp?.(operator, database, primary)) ?? null;
   if (why === null) return null;
   return {
     what: `${primary} is ${copyWords(database).theActive}, but ${why}. ${node} could be promoted without the writes that it has missed`,
@@ -41,86 +52,103 @@ async function lossOfGivenUp(operator: Operator, { database, node }: Start, copi
   };
 }
 
-/** What is lost if a manager promotes a node as soon as it has it back. */
+/** Returns the data that would be lost if the failover manager promoted a node as soon as it is reachable again. */
 export async function lossesOfTakeover(
   operator: Operator,
-  { database, node: keeper, after }: Omit<ChangeOf<'reunite'>, 'does'>,
-  copies: Copies,
+  { database, node: returningNode, after }: Omit<ChangeOf<'reunite'>, 'does'>,
+  comparer: Copies,
 ): Promise<readonly Loss[]> {
   if (hasVotes(database)) return [];
-  const against = async (source: string) => (await copies.takesOver?.(operator, { database, source, keeper })) ?? null;
+  const findLossAgainst = async (source: string) =>
+    (await comparer.takesOver?.(operator, { database, source, keeper: returningNode })) ?? null;
   if (after !== undefined) {
-    const each: (Loss | null)[] = [];
-    for (const source of after) each.push(await against(source));
-    const [first] = each;
-    // The manager chooses the successor that it likes best, which keeps its role unless the node beats it, too.
-    if (first == null || each.includes(null)) return [];
-    return [{ ...first, what: `${keeper} can lose its role, and would come back by itself. ${first.what}` }];
+    const lossesBySource: (Loss | null)[] = [];
+    for (const source of after) lossesBySource.push(await findLossAgainst(source));
+    const [firstLoss] = lossesBySource;
+    // The manager promotes its best candidate meanwhile. The returning node only displaces that one if it would
+    // displace every candidate.
+    if (firstLoss == null || lossesBySource.includes(null)) return [];
+    return [
+      { ...firstLoss, what: `${returningNode} can lose its role, and would come back by itself. ${firstLoss.what}` },
+    ];
   }
   const { leaders } = tallyOf(database);
-  const source = leaders.find((one) => one !== keeper);
-  if (leaders.length > 0) return source === undefined ? [] : [(await against(source)) ?? []].flat();
+  const source = leaders.find((one) => one !== returningNode);
+  if (leaders.length > 0) return source === undefined ? [] : [(await findLossAgainst(source)) ?? []].flat();
+  // There is no primary, so compare with the node that the manager promoted last.
   for (const { node } of database.replicas) {
-    if (node === keeper || (await copies.wasPromoted?.(operator, node)) !== true) continue;
-    const loss = await against(node);
+    if (node === returningNode || (await comparer.wasPromoted?.(operator, node)) !== true) continue;
+    const loss = await findLossAgainst(node);
     if (loss === null) continue;
-    const first = `Bring the other nodes back without ${keeper}, so that ${node} takes the writes again.`;
-    return [{ ...loss, instead: `${first} ${loss.instead}` }];
+    const advice = `Bring the other nodes back without ${returningNode}, so that ${node} takes the writes again.`;
+    return [{ ...loss, instead: `${advice} ${loss.instead}` }];
   }
   return [];
 }
 
-async function lossOfRestart(operator: Operator, { database, node }: Start, copies: Copies): Promise<Loss | null> {
-  const why = (await copies.startsEmpty?.(operator, database, node)) ?? null;
-  if (why === null) return (await copies.unsaved?.(operator, database, node)) ?? null;
+/** Returns what a running primary would lose by restarting, because it has not stored its writes on disk. */
+async function findRestartLoss(operator: Operator, { database, node }: Start, comparer: Copies): Promise<Loss | null> {
+  const why = (await comparer.startsEmpty?.(operator, database, node)) ?? null;
+  if (why === null) return (await comparer.unsaved?.(operator, database, node)) ?? null;
   return { what: `${why}, so it would start again without its writes`, instead: 'Let it store them on disk first.' };
 }
 
-/** For a server that is down. Its own writes are gone already, but the others still have them. */
-async function lossOfFollowers(operator: Operator, change: Start, own: Replica, copies: Copies): Promise<Loss | null> {
+/**
+ * Returns what the other replicas would lose if a server that is down came back empty as their primary. Its own copy of
+ * the writes is gone already, but they still have theirs, and would discard them to follow it.
+ */
+async function findFollowerLoss(
+  operator: Operator,
+  change: Start,
+  replica: Replica,
+  comparer: Copies,
+): Promise<Loss | null> {
   const { database, node } = change;
-  const others = database.replicas.filter((one) => one !== own && one.kind !== 'none');
+  const others = database.replicas.filter((one) => one !== replica && one.kind !== 'none');
   const followers = others.filter(({ answers, leads, sync }) => answers && leads === false && sync?.node === node);
-  const isRoleOpen =
-    returnsLeading(own) !== false &&
+  // The node may come back as the primary if no other responding server leads or follows another.
+  const mayBecomePrimary =
+    returnsLeading(replica) !== false &&
     !others.some(({ answers, leads, sync }) => answers && (leads === true || sync?.node != null));
-  if (followers.length === 0 && !isRoleOpen) return null;
-  const names = (replicas: readonly Replica[]) => listed(replicas.map((one) => one.node));
-  if (change.isImplied && copies.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
+  if (followers.length === 0 && !mayBecomePrimary) return null;
+  const formatNodes = (replicas: readonly Replica[]) => listed(replicas.map((one) => one.node));
+  if (change.isImplied && comparer.isDiskUnknown && database.promotesInSync !== true && followers.length > 0)
     return {
-      what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${names(followers)} would lose all rows`,
+      what: `The recipe does not say whether ${node} starts with its writes (\`onDisk\`). If it does not, ${formatNodes(followers)} would lose all rows`,
       instead: `If you know that it does, start ${node} first.`,
     };
-  const why = (await copies.startsEmpty?.(operator, database, node)) ?? null;
+  const why = (await comparer.startsEmpty?.(operator, database, node)) ?? null;
   if (why === null) return null;
   const { backup, theActive } = copyWords(database);
   if (followers.length > 0)
     return {
-      what: `${why}, so ${names(followers)} would lose all rows`,
+      what: `${why}, so ${formatNodes(followers)} would lose all rows`,
       instead:
         database.promotedBy === undefined
           ? `Promote a ${backup} instead.`
           : `Wait until ${database.promotedBy} has promoted a ${backup}. Repair it first if it cannot.`,
     };
-  const holders = await withData(operator, change, others, copies);
+  const holders = await listReplicasWithData(operator, change, others, comparer);
   if (holders.length === 0) return null;
   return {
-    what: `${why}, so ${names(holders)} would lose all rows if it is ${theActive}`,
-    instead: `Bring ${names(holders)} back first.`,
+    what: `${why}, so ${formatNodes(holders)} would lose all rows if it is ${theActive}`,
+    instead: `Bring ${formatNodes(holders)} back first.`,
   };
 }
 
-/** Those of the copies that may hold writes. A server that is paused or hangs still has its memory. */
-async function withData(
+/**
+ * Lists the unresponsive replicas that may still hold writes. A server that is paused or hangs still has its memory.
+ */
+async function listReplicasWithData(
   operator: Operator,
   { database }: Start,
   replicas: readonly Replica[],
-  copies: Copies,
+  comparer: Copies,
 ): Promise<readonly Replica[]> {
   const holders: Replica[] = [];
   for (const one of replicas.filter(({ answers }) => !answers)) {
-    const hasEnded = one.kind === 'gone' || one.kind === 'stopped';
-    if (!hasEnded || (await copies.startsEmpty?.(operator, database, one.node)) == null) holders.push(one);
+    const hasExited = one.kind === 'gone' || one.kind === 'stopped';
+    if (!hasExited || (await comparer.startsEmpty?.(operator, database, one.node)) == null) holders.push(one);
   }
   return holders;
 }

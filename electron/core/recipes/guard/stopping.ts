@@ -9,70 +9,83 @@ import { lossesOfPromotion, wasPrimary } from './promotion.ts';
 
 type Stop = ChangeOf<'stop'>;
 
-const hasEnded = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
+const hasExited = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped';
 
 /**
- * What is lost if servers shut down whose writes are only in their memory. Nothing is if a copy that stays has them
- * all.
+ * Returns the data that would be lost by shutting down servers whose writes are only in memory. Nothing is lost if a
+ * replica that keeps running has them all.
  */
-export async function lossesOfStop(operator: Operator, change: Stop, copies: Copies): Promise<readonly Loss[]> {
+export async function lossesOfStop(operator: Operator, change: Stop, comparer: Copies): Promise<readonly Loss[]> {
   const { database } = change;
   if (hasVotes(database)) return [];
-  for (const own of await newestOf(operator, change, copies)) {
-    if (own.answers && (await copies.isEmpty?.(operator, database, own.node)) === true) continue;
-    const unsaved = await inMemory(operator, database, own, copies);
+  for (const replica of await listNewestReplicas(operator, change, comparer)) {
+    if (replica.answers && (await comparer.isEmpty?.(operator, database, replica.node)) === true) continue;
+    const unsaved = await findMemoryOnlyData(operator, database, replica, comparer);
     if (unsaved === null) continue;
-    const losses = await lossesWithout(operator, change, own, copies);
+    const losses = await findLossesOnSurvivors(operator, change, replica, comparer);
     if (losses === null) return [unsaved];
     if (losses.length > 0) return [unsaved, ...losses];
   }
   return [];
 }
 
-/** The copies among those that stop whose writes no primary keeps. */
-async function newestOf(operator: Operator, { database, nodes }: Stop, copies: Copies): Promise<readonly Replica[]> {
+/**
+ * Lists the stopping replicas that may have the newest writes: the primaries among them. Without a primary that is all
+ * of them, unless the last primary has its writes on disk.
+ */
+async function listNewestReplicas(
+  operator: Operator,
+  { database, nodes }: Stop,
+  comparer: Copies,
+): Promise<readonly Replica[]> {
   const { leaders } = tallyOf(database);
-  const stopping = database.replicas.filter((one) => nodes.includes(one.node) && one.kind !== 'none' && !hasEnded(one));
+  const stopping = database.replicas.filter(
+    (one) => nodes.includes(one.node) && one.kind !== 'none' && !hasExited(one),
+  );
   if (leaders.length > 0) return stopping.filter(({ node }) => leaders.includes(node));
-  for (const one of database.replicas.filter((one) => hasEnded(one) && wasPrimary(database, one)))
-    if ((await copies.startsEmpty?.(operator, database, one.node)) == null) return [];
+  for (const one of database.replicas.filter((one) => hasExited(one) && wasPrimary(database, one)))
+    if ((await comparer.startsEmpty?.(operator, database, one.node)) == null) return [];
   return stopping;
 }
 
-async function inMemory(
+/** Returns the writes that a server only has in memory, or null if it has stored them on disk. */
+async function findMemoryOnlyData(
   operator: Operator,
   database: DatabaseView,
-  own: Replica,
-  copies: Copies,
+  replica: Replica,
+  comparer: Copies,
 ): Promise<Loss | null> {
-  const why = (await copies.startsEmpty?.(operator, database, own.node)) ?? null;
+  const why = (await comparer.startsEmpty?.(operator, database, replica.node)) ?? null;
   if (why !== null) return { what: `${why}, so they end with it`, instead: 'Let it store them on disk first.' };
-  // Only a write shows a setting that is in no file.
-  return own.answers && own.leads === true ? ((await copies.unsaved?.(operator, database, own.node)) ?? null) : null;
+  // Persistence can be turned off at runtime without changing any file. Only a test write, and so only a primary,
+  // reveals that.
+  return replica.answers && replica.leads === true
+    ? ((await comparer.unsaved?.(operator, database, replica.node)) ?? null)
+    : null;
 }
 
-/** What the copies that stay lack. Null if none of them responds. */
-async function lossesWithout(
+/** Returns the writes of a stopping replica that the remaining replicas lack. Null if none of them responds. */
+async function findLossesOnSurvivors(
   operator: Operator,
   { database, nodes }: Stop,
-  own: Replica,
-  copies: Copies,
+  replica: Replica,
+  comparer: Copies,
 ): Promise<readonly Loss[] | null> {
-  const keepers = database.replicas.filter((one) => !nodes.includes(one.node) && one.answers && one.leads !== null);
-  if (keepers.length === 0) return null;
-  if (!own.answers) {
+  const survivors = database.replicas.filter((one) => !nodes.includes(one.node) && one.answers && one.leads !== null);
+  if (survivors.length === 0) return null;
+  if (!replica.answers) {
     const what = `It does not respond, so it is unknown which of its writes the others lack`;
-    return wasPrimary(database, own) ? [{ what, instead: `Bring ${own.node} back first.` }] : [];
+    return wasPrimary(database, replica) ? [{ what, instead: `Bring ${replica.node} back first.` }] : [];
   }
-  const heirs = promotable(database).filter(({ node }) => !nodes.includes(node));
-  if (own.leads === true && database.promotedBy !== undefined && heirs.length > 0) {
-    // A manager that chooses well can still only choose among the replicas that stay.
+  const candidates = promotable(database).filter(({ node }) => !nodes.includes(node));
+  if (replica.leads === true && database.promotedBy !== undefined && candidates.length > 0) {
+    // A failover manager that only promotes replicas in sync must choose among those that keep running.
     const replicas = database.replicas.map((one) =>
       database.promotesInSync === true && nodes.includes(one.node) ? { ...one, passedOver: `${one.node} stops` } : one,
     );
-    return lossesOfPromotion(operator, { does: 'promote', database: { ...database, replicas } }, copies);
+    return lossesOfPromotion(operator, { does: 'promote', database: { ...database, replicas } }, comparer);
   }
-  const names = keepers.map(({ node }) => node);
-  const what = await lackedByAll(operator, { database, source: own.node }, names, copies);
+  const names = survivors.map(({ node }) => node);
+  const what = await lackedByAll(operator, { database, source: replica.node }, names, comparer);
   return what === null ? [] : [{ what, instead: 'Or repair the replication.' }];
 }

@@ -6,10 +6,10 @@ import type { Consent } from '../losses.ts';
 import { acceptLosses } from './accept.ts';
 
 /**
- * The guard for what a node that is about to be removed stores, e.g. instances, if the view lists that. It needs no
- * command, so it refuses before a run begins.
- * @param kinds of the entities that exist only on their node
- * @returns a step that says what is lost, if anything is
+ * Guards the removal of a node against losing entities that only it stores, e.g. LXD instances. It uses the lab's view
+ * and runs no command, so it can refuse before a run begins.
+ * @param kinds the kinds of entities that exist only on their node
+ * @returns a step that reports what is lost, if anything is
  * @throws LabError 'input/invalid' if something is lost without consent
  */
 export function giveUpStored(
@@ -19,8 +19,8 @@ export function giveUpStored(
   instead: string,
 ): readonly Step[] {
   const stored = kinds.flatMap((kind) => {
-    const all = view?.entities?.entities ?? [];
-    const names = all
+    const entities = view?.entities?.entities ?? [];
+    const names = entities
       .filter((one) => one.kind === kind && one.on.some((at) => at.node === node))
       .map(({ name }) => name);
     return names.length === 0

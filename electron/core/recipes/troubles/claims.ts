@@ -6,31 +6,37 @@ import { repairsOf } from '../../../../shared/verdict/repairs.ts';
 import { summaryOf } from '../../../../shared/verdict/summary.ts';
 import type { Claim, Who } from './trouble.ts';
 
-/** The headline contains a pattern of `shared/text/matches.ts`. */
+/**
+ * Claims that the headline contains a pattern (see `shared/text/matches.ts`). Like the others in this file, it is an
+ * assertion that a trouble makes about what Quorate shows.
+ */
 export const headlineHas = (pattern: string): Claim => ({
   text: `the headline has "${pattern}"`,
   holds: (view) => matches(summaryOf(view).text, pattern),
 });
 
-const expendable = (isExpendable: boolean, roles: readonly Who[]): Claim => ({
+const expendableClaim = (isExpendable: boolean, roles: readonly Who[]): Claim => ({
   text: `it ${isExpendable ? 'can' : 'cannot'} lose ${listed(roles, 'or')}`,
   holds: (view, nodes) =>
     roles.flatMap(nodes).every((node) => summaryOf(view).expendable.includes(node) === isExpendable),
 });
 
-/** The verdict allows the loss of each of these nodes. */
-export const canLose = (...roles: readonly Who[]): Claim => expendable(true, roles);
+/** Claims that the verdict allows the loss of each of these nodes. */
+export const canLose = (...roles: readonly Who[]): Claim => expendableClaim(true, roles);
 
-/** The verdict allows the loss of none of these nodes. */
-export const cannotLose = (...roles: readonly Who[]): Claim => expendable(false, roles);
+/** Claims that the verdict allows the loss of none of these nodes. */
+export const cannotLose = (...roles: readonly Who[]): Claim => expendableClaim(false, roles);
 
-/** So many copies of the first database could take over. */
+/** Claims that exactly `count` replicas of the first database could take over. */
 export const copiesInSync = (count: number): Claim => ({
   text: `the number of copies in sync is ${count}`,
   holds: ({ databases: [database] }) => database !== undefined && followers(database).length === count,
 });
 
-/** The lab has these warnings and no others. @param symptoms may come and go, if they advise healing the links */
+/**
+ * Claims that the lab has these warnings and no others.
+ * @param symptoms further warnings that may come and go, provided that they advise healing the links
+ */
 export const onlyWarnings = (codes: readonly WarningCode[], symptoms: readonly WarningCode[] = []): Claim => ({
   text: `the warnings are ${listed(codes) || 'gone'}`,
   holds: ({ warnings }) =>
@@ -40,7 +46,7 @@ export const onlyWarnings = (codes: readonly WarningCode[], symptoms: readonly W
     ),
 });
 
-/** No warning blames a server, apart from these. */
+/** Claims that no warning blames a server, apart from the allowed ones. */
 export const noServerWarning = (allowed: readonly WarningCode[]): Claim => ({
   text: 'no warning blames a server',
   holds: ({ warnings }) =>
@@ -60,13 +66,13 @@ const specificCauses: readonly WarningCode[] = [
   'resource/disabled',
 ];
 
-/** No warning names a specific cause, such as a damaged file, apart from these. */
+/** Claims that no warning names a specific cause, such as a damaged file, apart from the allowed ones. */
 export const noOtherCause = (allowed: readonly WarningCode[]): Claim => ({
   text: 'no warning names another cause',
   holds: ({ warnings }) => warnings.every(({ code }) => !specificCauses.includes(code) || allowed.includes(code)),
 });
 
-/** A restart does not repair a link. */
+/** Claims that no restart is offered while a link has a fault, which a restart would not repair. */
 export const noRestartForLinks: Claim = {
   text: 'no restart is offered for a bad link',
   holds: (view) =>
@@ -74,7 +80,10 @@ export const noRestartForLinks: Claim = {
     repairsOf(view, []).every((remedy) => remedy.do !== 'restart'),
 };
 
-/** The warning with this message is about that node, and has no button, since only the user can do what it advises. */
+/**
+ * Claims that the warning with this message is about the given node, and gives its advice as text without a button,
+ * since only the user can carry it out.
+ */
 export const advisesInWords = (on: Who, message: string, advice: string): Claim => ({
   text: `the advice is "${advice}", without a button`,
   holds: ({ warnings }, nodes) => {

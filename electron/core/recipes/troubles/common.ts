@@ -1,41 +1,44 @@
 import type { RoleWords } from '../../../../shared/model/database.ts';
 import type { Trouble } from './trouble.ts';
 
-/** The ways to lose a node, each with the state that it is in then. */
+/** The node actions that take a node away, each with the resulting state. */
 export const nodeLosses = [
   ['kill', 'killed'],
   ['pause', 'paused'],
   ['cut', 'disconnected'],
 ] as const;
 
-/** What the engine can do to the nodes of any recipe. @param words missing if no node leads */
-export function nodeTroubles(words: Pick<RoleWords, 'leader'> | null): readonly Trouble[] {
-  const on = words === null ? 'follower' : 'leader';
+/**
+ * Builds the troubles that apply to every recipe: the leader's node is killed, paused or disconnected.
+ * @param roleNames null if no node leads; a follower is used then
+ */
+export function nodeTroubles(roleNames: Pick<RoleWords, 'leader'> | null): readonly Trouble[] {
+  const on = roleNames === null ? 'follower' : 'leader';
   return nodeLosses.map(([act, state]) => ({
     name: `node-${state}`,
-    title: `${words === null ? 'A node' : `The ${words.leader}'s node`} is ${state}`,
+    title: `${roleNames === null ? 'A node' : `The ${roleNames.leader}'s node`} is ${state}`,
     stage: [{ on, act }],
     says: { about: on },
-    // A copy that was cut off can have writes that no other one has.
+    // A replica that was paused or disconnected can have writes that no other one has.
     ...(act === 'kill' ? {} : { loses: true }),
     leavesNoTrace: true,
   }));
 }
 
-/** The time limit of a client as a word of its script. @see Trouble.slowdown */
+/** Returns a shell expression for a client script's timeout in seconds, scaled by `$slowdown`. @see Trouble.slowdown */
 export const clientTimeout = (seconds: number): string => `$((${seconds} * \${slowdown:-1}))`;
 
-/** A program in each node. */
+/** A daemon that runs in each node. */
 export interface Service {
-  /** Begins the names of its troubles. */
+  /** The prefix of the names of its troubles. */
   readonly name: string;
-  /** Stops it as its users do. */
+  /** A script that stops the daemon in the usual way. */
   readonly stop: string;
-  /** Sends it SIGSTOP. */
+  /** A script that sends it SIGSTOP. */
   readonly freeze: string;
 }
 
-/** What can happen to any program, on a follower. */
+/** Builds the troubles that apply to any daemon: on a follower, it is stopped or hangs. */
 export const serviceTroubles = ({ name, stop, freeze }: Service): readonly Trouble[] =>
   [
     {
@@ -45,16 +48,16 @@ export const serviceTroubles = ({ name, stop, freeze }: Service): readonly Troub
       challenge: { level: 'easy' } as const,
     },
     { name: `${name}-hangs`, title: `${name} hangs on a node`, run: freeze },
-  ].map(({ run, ...named }) => ({
-    ...named,
+  ].map(({ run, ...trouble }) => ({
+    ...trouble,
     stage: [{ on: 'follower', run }],
     says: { about: 'follower' },
     leavesNoTrace: true,
   }));
 
 /**
- * Fills the file system of `/dev/shm`, which has 64 MiB in every node, and fails if it is larger. It repeats, because a
- * server whose write has failed can free space by removing its temporary file.
+ * A script that fills the file system of `/dev/shm`, which has 64 MiB in every node, and fails if it is larger. It
+ * repeats, because a server whose write has failed can free space by removing its temporary file.
  */
 export const fillSmallDisk =
   '{ until df --output=avail /dev/shm | grep -qx " *0"; do ! head -c 70M /dev/zero >>/dev/shm/fill || exit 1; done; }';
@@ -62,6 +65,6 @@ export const fillSmallDisk =
 /** Undoes {@link fillSmallDisk}. */
 export const freeSmallDisk = 'rm /dev/shm/fill';
 
-/** Drops what a node sends from a port. Nodes have no iptables, and a routing rule does the same. */
+/** Returns a script that drops what a node sends from a TCP port. Nodes have no iptables, so it uses a routing rule. */
 export const blockPort = (port: number, verb: 'add' | 'del' = 'add'): string =>
   `ip rule ${verb} ipproto tcp sport ${port} blackhole`;

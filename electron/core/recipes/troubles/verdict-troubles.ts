@@ -11,9 +11,10 @@ import {
 } from './claims.ts';
 import type { Move, Trouble, Who } from './trouble.ts';
 
-// These troubles test the verdict instead of the advice: their sequel takes the place of a repair.
+// Building blocks for troubles that test the verdict rather than the advice. Instead of being repaired, they run a
+// `sequel` of further kills that confirms what the verdict predicted.
 
-/** The verdict about a trouble, and the kills that confirm it. */
+/** The verdict that a trouble must cause, and the kills that confirm it. */
 export type Margin = Pick<Trouble, 'expect' | 'claims' | 'stableMs' | 'sequel'>;
 
 /** Writes survive the loss of any node. */
@@ -26,11 +27,11 @@ export const onlyFollowers: Margin = {
   sequel: [{ kill: 'leader', survives: false }],
 };
 
-/** Writes work, but need each of these nodes. */
+/** Writes work, but would stop with the loss of any of these nodes. */
 export const needs = (...remaining: readonly Who[]): Margin => ({
   expect: 0,
   claims: [cannotLose(...remaining)],
-  // Without its last node, a lab has no client either.
+  // If only the leader is left, killing it would leave no node for the client to run on.
   sequel: remaining.join() === 'leader' ? [] : [{ kill: 'leader', survives: false }],
 });
 
@@ -38,7 +39,8 @@ export const needs = (...remaining: readonly Who[]): Margin => ({
 export const outage: Margin = { expect: 'no-writes', sequel: [] };
 
 /**
- * Where a person promotes: writes stop with the primary, and go on without a loss once this script has run on `other`.
+ * For manual promotion: writes stop when the primary is lost, and resume without data loss once the script `promote`
+ * has run on `other`.
  */
 export const afterPromotion = (promote: string, inSync: number, followerIs: 'running' | 'lost'): Margin => ({
   expect: 'followers',
@@ -55,13 +57,13 @@ type Staging = Pick<Trouble, 'name' | 'title' | 'nodes' | 'settings' | 'stage'>;
 
 interface MarginTrouble extends Staging {
   readonly margin: Margin;
-  /** The warning that names the cause. Without it, none may blame a server. */
+  /** The warning that names the cause. If unset, no warning may blame a server. */
   readonly warning?: WarningCode;
-  /** Other warnings that are true, at least for a moment. */
+  /** Other warnings that are allowed, because they are true at least for a moment. */
   readonly also?: readonly WarningCode[];
 }
 
-/** A trouble whose margin is confirmed by one more kill. */
+/** Builds a trouble whose margin (how many more nodes the lab can lose) is confirmed by one more kill. */
 export function marginTrouble({ margin, warning, also = [], ...staging }: MarginTrouble): Trouble {
   const invariants = [noOtherCause([warning ?? [], also].flat())];
   if (warning !== undefined) return { ...staging, ...margin, invariants, says: { code: warning } };
@@ -71,22 +73,22 @@ export function marginTrouble({ margin, warning, also = [], ...staging }: Margin
 
 interface ExactTrouble extends Staging, Margin, Pick<Trouble, 'slowdown'> {
   readonly headline: string;
-  /** All of its warnings. The default is `link/cut`. */
+  /** The complete list of expected warnings. The default is `link/cut`. */
   readonly warnings?: readonly WarningCode[];
   /** See {@link onlyWarnings}. */
   readonly symptoms?: readonly WarningCode[];
 }
 
 /**
- * A trouble whose headline and warnings are known exactly, and must not flicker, as they easily do under faults of
- * links.
+ * Builds a trouble whose headline and warnings are known exactly, and must not flicker, as they easily do under link
+ * faults.
  */
 export function exactTrouble({
   headline,
   warnings = ['link/cut'],
   symptoms,
   claims = [],
-  ...rest
+  ...overrides
 }: ExactTrouble): Trouble {
   return {
     says: warnings.length === 0 ? null : {},
@@ -94,14 +96,14 @@ export function exactTrouble({
     invariants: [noRestartForLinks],
     stableMs: 8000,
     sequel: [],
-    ...rest,
+    ...overrides,
   };
 }
 
-type LinkMove = Extract<Move, { linkTo: Who }>;
+type LinkFaultStep = Extract<Move, { linkTo: Who }>;
 
 /** Cuts the links between two sides, or only a port or a network of them. */
-export const cutLinks = (on: Who, linkTo: Who, fault: Partial<LinkMove['fault']> = {}): LinkMove => ({
+export const cutLinks = (on: Who, linkTo: Who, fault: Partial<LinkFaultStep['fault']> = {}): LinkFaultStep => ({
   on,
   linkTo,
   fault: { delayMs: 0, loss: 100, ...fault },
