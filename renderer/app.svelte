@@ -31,26 +31,31 @@
   import SnapshotDialogs from './snapshots/dialogs.svelte';
   import WalkthroughDialogs from './walkthrough/dialogs.svelte';
 
+  /**
+   * The root component. It shows the top bar, the page for the current route (Home, a lab, a run or the results) and
+   * the dialogs that can open on any page, and it handles the global keyboard shortcuts.
+   */
   interface Props {
     shell: Shell;
   }
   let { shell }: Props = $props();
   setShell(untrack(() => shell));
 
-  interface Asked {
+  /** The content of the options dialog: a recipe, the prefilled request, and an optional introduction. */
+  interface OptionsDialogContent {
     readonly recipe: RecipeCard;
     readonly asked: Partial<LabRequest>;
     readonly lead?: string;
   }
-  let palette = $state(false);
-  let about = $state(false);
-  let keys = $state(false);
-  /** The page of the manual that is open. */
-  let manual = $state<string | null>(null);
+  let isPaletteOpen = $state(false);
+  let isAboutOpen = $state(false);
+  let isKeyListOpen = $state(false);
+  /** The manual page that is open, or null while the manual is closed. */
+  let manualPage = $state<string | null>(null);
   /** The heading that the manual opens at, or `''`. */
   let anchor = $state('');
-  let options = $state.raw<Asked | null>(null);
-  let script = $state<string | null>(null);
+  let options = $state.raw<OptionsDialogContent | null>(null);
+  let scriptLab = $state<string | null>(null);
   let documents = $state.raw<{ readonly lab: string; readonly recipe: RecipeCard; readonly file?: string } | null>(
     null,
   );
@@ -70,15 +75,15 @@
         shell,
         {
           options: (recipe) => (options = { recipe, asked: {} }),
-          script: (name) => (script = name),
+          script: (name) => (scriptLab = name),
           documents: showDocuments,
-          importFile: () => onHome((page) => page.pickFile()),
+          importFile: () => runOnHome((page) => page.pickFile()),
           manual: (page = firstPage, heading = '') => {
-            manual = page;
+            manualPage = page;
             anchor = heading;
           },
-          keys: () => (keys = true),
-          about: () => (about = true),
+          keys: () => (isKeyListOpen = true),
+          about: () => (isAboutOpen = true),
         },
         route.page === 'lab' ? route.lab : null,
       ),
@@ -92,7 +97,7 @@
     untrack(() => action.run());
   });
 
-  // Shows the request of a link as a form, and removes the link from the address.
+  // A deploy link opens the options dialog with the link's request filled in, and is then removed from the address.
   $effect(() => {
     if (route.page !== 'link' || shell.stores.recipes === null) return;
     const recipe = shell.stores.recipe(route.asked.recipe);
@@ -106,7 +111,8 @@
 
   let knownLabs: readonly string[] = [];
   $effect(() => {
-    // Without an engine, a lab that is not listed can still exist.
+    // Removes the browser's stored state of destroyed labs. Skipped while no engine is available, because a lab that is
+    // missing from the list can then still exist.
     if (!shell.canDeploy || shell.stores.labs === null) return;
     const names = shell.stores.labs.map(({ name }) => name);
     for (const gone of knownLabs.filter((name) => !names.includes(name))) {
@@ -116,58 +122,59 @@
     knownLabs = names;
   });
 
-  // The notice at the top of Home may be out of sight.
+  // Report a damaged lab in a toast too, because the notice at the top of Home may be out of sight.
   untrack(() => shell.stores).onDamaged(({ name, path }) =>
     shell.toasts.show({ mark: 'warn', title: words.damaged.title(name), note: words.damaged.text(path) }),
   );
 
-  // An incident is stored again and again while it lasts, so each cause is told once.
-  let toldCause: string | null = null;
+  // An open incident is stored repeatedly, so the same storage error recurs. Report each cause only once.
+  let reportedCause: string | null = null;
   $effect(() =>
     shell.client.subscribe('notStored', {}, (cause) => {
-      if (cause === null || cause === toldCause) return;
-      toldCause = cause;
+      if (cause === null || cause === reportedCause) return;
+      reportedCause = cause;
       shell.toasts.show({ mark: 'warn', title: words.notStored, note: cause });
     }),
   );
 
-  // After the page changes, screen readers begin at its main part. Another result is on the same page.
-  const pageOf = (of: typeof route) => JSON.stringify({ ...of, result: undefined });
-  let lastPage = untrack(() => pageOf(shell.router.route));
+  // After navigation, move the focus to the main region, so that screen readers start there. Selecting another result
+  // does not count as navigation.
+  const getPageKey = (of: typeof route) => JSON.stringify({ ...of, result: undefined });
+  let lastPage = untrack(() => getPageKey(shell.router.route));
   $effect(() => {
-    const page = pageOf(route);
+    const page = getPageKey(route);
     if (page === lastPage) return;
     lastPage = page;
     document.getElementById('main')?.focus({ preventScroll: true });
   });
 
-  /** Does something on Home, once it is shown. */
-  function onHome(act: (page: ReturnType<typeof Home>) => void): void {
+  /** Navigates to Home, and calls `act` with the component once it has rendered. */
+  function runOnHome(act: (page: ReturnType<typeof Home>) => void): void {
     shell.router.go({ page: 'home' });
     requestAnimationFrame(() => {
       if (home !== null) act(home);
     });
   }
 
-  function showDocuments(of: string, recipe: RecipeCard, file?: string): void {
-    documents = { lab: of, recipe, ...(file === undefined ? {} : { file }) };
+  function showDocuments(labName: string, recipe: RecipeCard, file?: string): void {
+    documents = { lab: labName, recipe, ...(file === undefined ? {} : { file }) };
   }
 
   function onkeydown(event: KeyboardEvent): void {
     const key = keyOf('page', event);
-    if (key === 'palette') palette = true;
+    if (key === 'palette') isPaletteOpen = true;
     else if (key === null || event.defaultPrevented || inTerminal(event.target)) return;
     else if (key === 'region') nextRegion(document, event.shiftKey);
-    else if (key === 'manual') manual ??= firstPage;
+    else if (key === 'manual') manualPage ??= firstPage;
     else if (takesKeys(event.target)) return;
-    else keys = true;
+    else isKeyListOpen = true;
     event.preventDefault();
   }
 </script>
 
 <svelte:window {onkeydown} />
 <Sprite />
-<!-- The hash is the route, so a skip link moves the focus itself. -->
+<!-- The URL's hash holds the route, so the skip link moves the focus by script instead of following its anchor. -->
 <a
   class="skip"
   href="#main"
@@ -183,12 +190,16 @@
     {...lab === null ? {} : { crumb: lab }}
     {...chip === null ? {} : { chip }}
     {...lab === null ? { engine: shell.stores.engine } : {}}
-    onFind={() => (palette = true)}
-    onManual={() => (manual = firstPage)}
+    onFind={() => (isPaletteOpen = true)}
+    onManual={() => (manualPage = firstPage)}
   />
   <AwayBar />
   {#if route.page === 'lab'}
-    {#key route.lab}<LabRoute lab={route.lab} onScript={(name) => (script = name)} onDocuments={showDocuments} />{/key}
+    {#key route.lab}<LabRoute
+        lab={route.lab}
+        onScript={(name) => (scriptLab = name)}
+        onDocuments={showDocuments}
+      />{/key}
   {:else if route.page === 'results'}
     <Results lab={null} id={route.result} />
   {:else if route.page === 'run'}
@@ -196,7 +207,7 @@
       <RunPage
         runId={route.runId}
         onRun={(run) => (runLab = run.lab)}
-        onScript={(name) => (script = name)}
+        onScript={(name) => (scriptLab = name)}
         onShell={(name, node) => {
           shell.actions.want(`shell:${node}`);
           shell.router.go({ page: 'lab', lab: name });
@@ -207,7 +218,7 @@
     <Home
       bind:this={home}
       onOptions={(recipe, asked = {}, lead) => (options = { recipe, asked, ...(lead === undefined ? {} : { lead }) })}
-      onScript={(name) => (script = name)}
+      onScript={(name) => (scriptLab = name)}
     />
   {/if}
 </div>
@@ -216,7 +227,7 @@
   {@const { recipe, asked, lead } = options}
   <OptionsDialog {recipe} {asked} {...lead === undefined ? {} : { lead }} onClose={() => (options = null)} />
 {/if}
-{#if script !== null}<ScriptDialog lab={script} onClose={() => (script = null)} />{/if}
+{#if scriptLab !== null}<ScriptDialog lab={scriptLab} onClose={() => (scriptLab = null)} />{/if}
 {#if documents !== null}
   <DocumentsDialog
     {...documents}
@@ -227,23 +238,23 @@
     }}
   />
 {/if}
-{#if manual !== null}<Manual
-    bind:page={manual}
+{#if manualPage !== null}<Manual
+    bind:page={manualPage}
     bind:anchor
-    onKeys={() => (keys = true)}
-    onAbout={() => (about = true)}
-    onClose={() => (manual = null)}
+    onKeys={() => (isKeyListOpen = true)}
+    onAbout={() => (isAboutOpen = true)}
+    onClose={() => (manualPage = null)}
   />{/if}
-{#if about}<About onClose={() => (about = false)} />{/if}
-{#if keys}<KeyList onClose={() => (keys = false)} />{/if}
-{#if palette}<Palette {lab} onClose={() => (palette = false)} />{/if}
+{#if isAboutOpen}<About onClose={() => (isAboutOpen = false)} />{/if}
+{#if isKeyListOpen}<KeyList onClose={() => (isKeyListOpen = false)} />{/if}
+{#if isPaletteOpen}<Palette {lab} onClose={() => (isPaletteOpen = false)} />{/if}
 <SnapshotDialogs />
 <WalkthroughDialogs />
 {#if shell.asksForChallenge}<ChallengeDialog />{/if}
 {#if shell.recipeDialogs.asked !== null}
   {#key shell.recipeDialogs.asked}<ReviewDialog asked={shell.recipeDialogs.asked} />{/key}
 {/if}
-<DropZone onLabFile={(file) => onHome((page) => page.takeFile(file))} />
+<DropZone onLabFile={(file) => runOnHome((page) => page.takeFile(file))} />
 <Confirm />
 
 <style>

@@ -9,10 +9,11 @@ import { loadFonts, loadStyles } from './lib/styles.ts';
 import { Theme } from './lib/theme.svelte.ts';
 import { showWholeTexts } from './lib/whole-text.ts';
 
-// Takes the token out of the address before the router reads it.
+// The entry point of the page: connects to the backend (through the desktop app's bridge, or else a WebSocket) and
+// mounts the app. The token is removed from the address first, before the router reads it.
 const token = takeToken(location, history, sessionStorage);
 const theme = new Theme(document.documentElement, localStorage, matchMedia('(prefers-color-scheme: dark)'));
-// Later, this name can also mean an element of the page with that id.
+// Read this before mounting: afterwards, `window.quorate` could also resolve to an element with the id "quorate".
 const bridge = window.quorate;
 const dial = bridge === undefined ? dialSocket(location.origin, token) : dialBridge(bridge);
 const shell = new Shell(new Connection(dial), new Router(window), theme, bridge ?? null);

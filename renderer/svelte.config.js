@@ -1,2 +1,2 @@
-/** Read by svelte-check and the editor; vite.config.ts passes the same options to the plugin. */
+/** The Svelte compiler options for svelte-check and editors. vite.config.ts passes the same options to the plugin. */
 export default { compilerOptions: { runes: true } };

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 import { buildPage } from './shell/manual/build-page.ts';
 
-/** Converts the Markdown files that `shell/manual/pages.ts` imports. */
+/** A plugin that converts the manual's Markdown files, which `shell/manual/pages.ts` imports, into page objects. */
 const manual: Plugin = {
   name: 'manual',
   transform: {
@@ -13,7 +13,7 @@ const manual: Plugin = {
   },
 };
 
-/** ELK's licence asks that it is shipped with a copy of the licence, and a note on where its source is. */
+/** A plugin that emits ELK's licence and a note on where its source is, as that licence requires. */
 const elkLicence: Plugin = {
   name: 'elk-licence',
   async generateBundle() {
@@ -29,7 +29,7 @@ const elkLicence: Plugin = {
   },
 };
 
-/** The Open Font License asks that each font is shipped with its copyright and the licence. */
+/** A plugin that emits each font's copyright and licence, as the Open Font License requires. */
 const fontLicences: Plugin = {
   name: 'font-licences',
   async generateBundle() {
@@ -41,8 +41,8 @@ const fontLicences: Plugin = {
 };
 
 /**
- * The page, as static files under `dist/renderer`: relative addresses, so that the same files serve from 127.0.0.1 and
- * from the window's own scheme; nothing inline but what the content security policy names.
+ * Builds the renderer as static files in `dist/renderer`. URLs are relative, so that the same files work from 127.0.0.1
+ * and from the desktop app's own URL scheme. Only what the content security policy allows is inlined.
  */
 export default defineConfig({
   root: fileURLToPath(new URL('.', import.meta.url)),
@@ -57,15 +57,15 @@ export default defineConfig({
     outDir: fileURLToPath(new URL('../dist/renderer', import.meta.url)),
     emptyOutDir: true,
     target: 'chrome120',
-    // Fonts are part of the style sheet, which is loaded again if its request is cancelled (lib/styles.ts).
+    // Inline the fonts in the style sheet, which is reloaded if its request is cancelled (lib/styles.ts).
     assetsInlineLimit: (file) => file.endsWith('.woff2'),
-    // The page comes from this machine, and contains the manual.
+    // A large bundle is acceptable: it is served locally, and it contains the manual.
     chunkSizeWarningLimit: 3500,
     rolldownOptions: {
-      // How long plugins take is nobody's news at a start.
+      // Do not print plugin timings: they are noise for a user who is starting Quorate.
       checks: { pluginTimings: false },
-      // No module is loaded later: browsers cancel requests while a lab starts, and never ask for a failed module again
-      // (see index.html). ELK is a worker, which can be started again (lab/network/picture/elk.ts).
+      // Emit a single bundle. Browsers cancel requests while a lab starts, and never retry a module that failed to load
+      // (see index.html). ELK runs in a worker, which can be restarted (lab/network/picture/elk.ts).
       output: { codeSplitting: false },
     },
   },

@@ -5,27 +5,27 @@ import { words } from '../lib/words.ts';
 
 const text = words.challenge;
 
-type Call = 'challenge.check' | 'challenge.hint' | 'challenge.giveUp' | 'challenge.close';
+type ChallengeMethod = 'challenge.check' | 'challenge.hint' | 'challenge.giveUp' | 'challenge.close';
 
-/** The challenge of the lab on the screen, and what its buttons do. */
+/** The state of the open lab's challenge, and the handlers for the buttons of the challenge pane. */
 export class ChallengeState {
   #view = $state.raw<ChallengeView | null>(null);
-  #busy = $state<Call | null>(null);
+  #busy = $state<ChallengeMethod | null>(null);
   #error = $state.raw<WireError | null>(null);
   #hasShell = false;
 
-  /** @param showShell opens a terminal on any node. False if no node is known yet */
+  /** @param showShell opens a terminal on any node, and returns false if no node is known yet */
   constructor(
     private readonly shell: Shell,
     private readonly lab: string,
     private readonly showShell: () => boolean,
   ) {}
 
-  /** For an effect. */
+  /** Subscribes to the lab's challenge, and returns the function that unsubscribes. Call it in an `$effect`. */
   readonly watch = (): (() => void) =>
     this.shell.client.subscribe('challenge', { lab: this.lab }, (view) => (this.#view = view));
 
-  /** A challenge is solved in a terminal, so one opens with it. For an effect. */
+  /** Opens a terminal once the challenge is running, because challenges are solved in one. Call it in an `$effect`. */
   readonly openShell = (): void => {
     if (this.#view?.state === 'running' && !this.#hasShell) this.#hasShell = this.showShell();
   };
@@ -33,16 +33,16 @@ export class ChallengeState {
   get view(): ChallengeView | null {
     return this.#view;
   }
-  /** The call that is on its way. */
-  get busy(): Call | null {
+  /** The RPC call in progress, or null. */
+  get busy(): ChallengeMethod | null {
     return this.#busy;
   }
-  /** Of the last call. */
+  /** The error of the last call, or null if it succeeded. */
   get error(): WireError | null {
     return this.#error;
   }
 
-  async call(name: Call): Promise<void> {
+  async call(name: ChallengeMethod): Promise<void> {
     [this.#busy, this.#error] = [name, null];
     try {
       await this.shell.client.call(name, { lab: this.lab });
@@ -58,11 +58,12 @@ export class ChallengeState {
     if (await this.shell.questions.ask(question)) await this.call('challenge.giveUp');
   }
 
+  /** After confirmation, destroys the lab and deploys the same challenge again. */
   async again(): Promise<void> {
     const { shell, lab } = this;
     const question = { title: text.againAsk, lead: text.againLead(lab), keep: words.common.cancel, go: text.againGo };
     if (!(await shell.questions.ask({ ...question, danger: true }))) return;
-    // The page of the destroy takes the place of this screen meanwhile.
+    // During this call, the run page of the old lab's destruction replaces this screen, so navigate back afterwards.
     const started = await shell.attempt(shell.callApproved('challenge.again', { lab }));
     if (started === undefined) return;
     shell.follow(lab, started.runId, 'deploy');

@@ -6,8 +6,12 @@
   import Part from './part.svelte';
   import Repair from './repair.svelte';
 
+  /**
+   * The debriefing in the challenge pane after a challenge has ended: the causes, their repair, and the commands that
+   * were typed.
+   */
   interface Props {
-    /** Empty if they are still a secret. */
+    /** The faults behind the challenge. Empty while they are not revealed. */
     causes: readonly Cause[];
     typed: readonly TypedCommand[];
   }

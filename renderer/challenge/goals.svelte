@@ -5,11 +5,12 @@
   import Mark from '../parts/mark.svelte';
   import Part from './part.svelte';
 
+  // The goals of a challenge in the challenge pane, each marked with the result of the last check.
   let { goals, checkedAt }: Pick<ChallengeView, 'goals' | 'checkedAt'> = $props();
 
   const text = words.challenge;
   const marks = { met: 'ok', unmet: 'danger', unknown: 'warn', unchecked: 'todo' } as const;
-  const stateOf = ({ isMet }: Goal) =>
+  const getGoalState = ({ isMet }: Goal) =>
     checkedAt === null ? 'unchecked' : isMet === null ? 'unknown' : isMet ? 'met' : 'unmet';
 </script>
 
@@ -17,7 +18,7 @@
   <ul aria-live="polite">
     {#each goals as goal (goal.id)}
       <li>
-        <Mark kind={marks[stateOf(goal)]} size={20} name={text.goal[stateOf(goal)]} />
+        <Mark kind={marks[getGoalState(goal)]} size={20} name={text.goal[getGoalState(goal)]} />
         <div class="grow">
           <p>{goal.text}</p>
           {#if goal.seen !== ''}<p class="sub t12">{goal.seen}</p>{/if}

@@ -17,6 +17,10 @@
   import Part from './part.svelte';
   import Repair from './repair.svelte';
 
+  /**
+   * The challenge pane at the left of the lab screen: the problem report, the goals, the hints, and the buttons to
+   * check, give up or start again.
+   */
   interface Props {
     view: ChallengeView;
     challenge: ChallengeState;
@@ -34,10 +38,10 @@
   };
   let body = $state<HTMLElement | null>(null);
   const isBusy = $derived(challenge.busy !== null);
-  const work = $derived(
+  const progressText = $derived(
     view.state === 'starting' ? text.staging : challenge.busy === 'challenge.check' ? text.checking : null,
   );
-  /** The ending has the repair. */
+  /** The hints to show. The repair hint is omitted once the debriefing (`view.ending`) shows the repair. */
   const hints = $derived(
     view.state === 'solved' ? [] : view.hints.filter(({ kind }) => view.ending === null || kind !== 'repair'),
   );
@@ -51,7 +55,7 @@
     { id: 'destroy', title: text.destroy, run: () => void labTasks.destroy(view.lab) },
   ]);
 
-  async function hint(): Promise<void> {
+  async function showNextHint(): Promise<void> {
     await challenge.call('challenge.hint');
     await tick();
     body?.scrollTo(0, body.scrollHeight);
@@ -70,7 +74,7 @@
   region="challenge"
   place={text.place(view.level, view.seed)}
   title={titles[view.state]}
-  {work}
+  work={progressText}
   failure={challenge.error === null ? null : failure}
   bind:body
 >
@@ -100,7 +104,7 @@
     {#if view.state === 'running'}
       <Button kind="quiet" disabled={isBusy} onclick={() => void challenge.giveUp()}>{text.giveUp}</Button>
       {#if view.hints.length < hintKinds.length}
-        <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void hint()}>
+        <Button busy={challenge.busy === 'challenge.hint'} onclick={() => void showNextHint()}>
           {text.hint(view.hints.length, hintKinds.length)}
         </Button>
       {/if}

@@ -3,13 +3,14 @@
   import { words } from '../lib/words.ts';
   import TypedCommand from '../parts/typed-command.svelte';
 
+  /** The numbered commands that repair a challenge's faults, shown in its last hint and its debriefing. */
   interface Props {
-    /** Command lines of Quorate. */
+    /** `quorate` command lines. */
     commands: readonly string[];
   }
   let { commands }: Props = $props();
 
-  /** What belongs into the terminal of a node is shown as it is typed there. */
+  /** A command that only runs something in a node is shown as the node plus the command to type in its terminal. */
   const steps = $derived(
     commands.map((command) => {
       const remedy = readRemedy(command)?.remedy;

@@ -11,6 +11,7 @@
   import Failure from '../parts/failure.svelte';
   import Field from '../parts/field.svelte';
 
+  // The dialog that starts a challenge. The user picks a level, optionally a seed, and the recipe to deploy.
   const shell = getShell();
   const text = words.challenge;
   const offers = latestAnswer(() => shell.client.call('challenge.list', {}));
@@ -24,8 +25,8 @@
   async function start(recipe: string): Promise<void> {
     [starting, error] = [recipe, null];
     try {
-      const given = seed.trim() === '' ? {} : { seed: optionAmount('seed', seed.trim(), seedLimits) };
-      const { lab, runId } = await shell.callApproved('challenge.start', { recipe, level, ...given });
+      const seedOption = seed.trim() === '' ? {} : { seed: optionAmount('seed', seed.trim(), seedLimits) };
+      const { lab, runId } = await shell.callApproved('challenge.start', { recipe, level, ...seedOption });
       shell.follow(lab, runId, 'deploy');
       shell.router.go({ page: 'lab', lab });
       onClose();

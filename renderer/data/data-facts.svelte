@@ -2,6 +2,7 @@
   import type { DataPreview } from '../../shared/model/data.ts';
   import { words } from '../lib/words.ts';
 
+  /** A definition list about loaded data, in the load dialog and the load's result: facts, omissions and notes. */
   interface Props {
     /** Rows above the findings, each with its label. */
     facts: readonly (readonly [label: string, text: string])[];

@@ -5,18 +5,24 @@ import { partOf } from '../lab/upload/send-files.ts';
 import { toBase64 } from '../lib/base64.ts';
 import { namesOf, type Picked } from '../lib/picked-files.ts';
 
-/** The recipe is not known while the page loads, or if it is a folder that was not added. The backend then decides. */
+/**
+ * Whether a lab of this recipe may be able to load data. The recipe is undefined while the page loads, or if it is a
+ * recipe folder that was not added. The result is then true, and the backend decides.
+ */
 export const mayLoadData = (recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
   recipe === undefined || recipe.loadsData === true;
 
 /**
- * Whether a file that is dropped on a lab is meant as its data. A lab that cannot load any gets only `.db`, so that it
- * can say why.
+ * Whether a file dropped on a lab is treated as data to load: any file but YAML or JSON. If the recipe cannot load
+ * data, only `.db` files count, so that the user is told why they cannot be loaded.
  */
 export const isDataFile = ({ name }: Pick<File, 'name'>, recipe: Pick<RecipeCard, 'loadsData'> | undefined): boolean =>
   mayLoadData(recipe) ? !/\.(?:ya?ml|json)$/i.test(name) : /\.db$/i.test(name);
 
-/** The files and folders of a drop. A drop has no order of its own, so they are sorted by name. */
+/**
+ * Groups dropped files into one data source per top-level file or folder. A drop is unordered, so the sources are
+ * sorted by name.
+ */
 export function sourcesOf(picked: readonly Picked[]): readonly DataSource[] {
   const names = namesOf(picked).toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   return names.map((name) => ({
@@ -26,11 +32,12 @@ export function sourcesOf(picked: readonly Picked[]): readonly DataSource[] {
       .map(({ path, file }) => ({
         path: path.slice(name.length),
         bytes: file?.size ?? 0,
-        read: file === null ? null : () => readParts(file, path),
+        read: file === null ? null : () => readBase64Chunks(file, path),
       })),
   }));
 }
 
-async function* readParts(file: File, path: string): AsyncGenerator<string> {
-  for (let at = 0; at < file.size; at += uploadLimits.chunkBytes) yield toBase64(await partOf(file, path, at));
+async function* readBase64Chunks(file: File, path: string): AsyncGenerator<string> {
+  for (let offset = 0; offset < file.size; offset += uploadLimits.chunkBytes)
+    yield toBase64(await partOf(file, path, offset));
 }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { errorWords, type DataError } from '../../shared/model/data.ts';
 
+  /** The errors from checking or loading data, one per line, in the load dialog and the load's result. */
   interface Props {
     errors: readonly DataError[];
   }

@@ -15,11 +15,14 @@
   import ErrorList from './error-list.svelte';
   import { PendingLoad } from './pending-load.svelte.ts';
 
-  /** Another drop needs a new instance of this component. */
+  /**
+   * The dialog that opens when data files are dropped on a lab. It checks the files, previews what they contain and
+   * replace, and starts the load on confirmation. The props are read once, so each drop needs a new instance.
+   */
   interface Props {
     lab: string;
     sources: readonly DataSource[];
-    /** Whether the recipe can load on top of its data. */
+    /** Whether the recipe can add to the existing data, instead of only replacing it. */
     canAdd: boolean;
     onClose: () => void;
   }
@@ -28,8 +31,8 @@
   const text = words.data;
   const shell = getShell();
   const load = untrack(() => new PendingLoad(shell, lab, onClose));
-  const harmless = $derived(load.preview?.errors.filter(({ losesData }) => !losesData) ?? []);
-  let safe = $state<HTMLButtonElement | null>(null);
+  const harmlessErrors = $derived(load.preview?.errors.filter(({ losesData }) => !losesData) ?? []);
+  let cancelButton = $state<HTMLButtonElement | null>(null);
 
   onMount(() => {
     load.check(sources, false);
@@ -40,7 +43,7 @@
     load.check(load.sources.toSpliced(index, 1).toSpliced(index - 1, 0, source), load.add);
 </script>
 
-<Dialog open title={text.ask(load.name, load.lab)} lead={text.lead} width={600} {onClose} focus={() => safe}>
+<Dialog open title={text.ask(load.name, load.lab)} lead={text.lead} width={600} {onClose} focus={() => cancelButton}>
   <div class="parts">
     {#if canAdd}
       <div role="radiogroup" aria-label={text.mode}>
@@ -94,11 +97,11 @@
           <ErrorList errors={load.losses} />
         </Notice>
       {/if}
-      <Fold title={text.harmless} count={harmless.length}><ErrorList errors={harmless} /></Fold>
+      <Fold title={text.harmless} count={harmlessErrors.length}><ErrorList errors={harmlessErrors} /></Fold>
     {/if}
   </div>
   {#snippet actions()}
-    <Button bind:element={safe} onclick={onClose}>
+    <Button bind:element={cancelButton} onclick={onClose}>
       {load.error === null && !load.isStarting ? words.common.cancel : words.common.close}
     </Button>
     <Button
@@ -122,7 +125,7 @@
   ol {
     margin: 0;
     padding: 0;
-    /* The preview below must stay in view. */
+    /* Limit the height of the file list, so that the preview below it stays in view. */
     max-height: 20vh;
     overflow-y: auto;
   }

@@ -7,6 +7,10 @@
   import DataFacts from './data-facts.svelte';
   import ErrorList from './error-list.svelte';
 
+  /**
+   * The result of a finished data load: what the database contains, the errors that lost data, and the command that
+   * loads the previous data again.
+   */
   interface Props {
     lab: string;
     result: LoadResult;

@@ -3,11 +3,15 @@ import { inputWords, type DataPreview } from '../../shared/model/data.ts';
 import { withCheckedFiles, type DataSource } from '../../shared/rpc/transfer-data.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 
-/** Files that were dropped on a lab, from their check until the user starts or cancels the load. */
+/**
+ * The state behind the load dialog. It has the backend check the files that were dropped on a lab, exposes the preview,
+ * and waits until the user confirms or cancels the load.
+ */
 export class PendingLoad {
   sources = $state.raw<readonly DataSource[]>([]);
+  /** Whether the files are added to the existing data instead of replacing it. */
   add = $state(false);
-  /** What the check is doing. */
+  /** The progress message of the running check. */
   progress = $state('');
   preview = $state.raw<DataPreview | null>(null);
   error = $state.raw<WireError | null>(null);
@@ -15,36 +19,36 @@ export class PendingLoad {
   readonly name = $derived(inputWords(this.sources.map(({ name }) => name)));
   readonly losses = $derived(this.preview?.errors.filter(({ losesData }) => losesData) ?? []);
 
-  #checking = new AbortController();
-  #decide: (agrees: boolean) => void = () => undefined;
-  /** The previous check must have freed the node's memory before the next one begins. */
-  #previous = Promise.resolve();
+  #checkAborter = new AbortController();
+  #resolveConfirmation: (agrees: boolean) => void = () => undefined;
+  /** Resolves when the previous check has freed the node's memory. The next check waits for that. */
+  #previousCheck = Promise.resolve();
 
-  /** @param onStarted called when the run of the load exists */
+  /** @param onStarted called once the load's run has started */
   constructor(
     private readonly shell: Shell,
     readonly lab: string,
     private readonly onStarted: () => void,
   ) {}
 
-  /** Checks the files, in place of any earlier check. */
+  /** Starts checking the files, and cancels any earlier check. */
   check(sources: readonly DataSource[], add: boolean): void {
     this.cancel();
-    const { signal } = (this.#checking = new AbortController());
+    const { signal } = (this.#checkAborter = new AbortController());
     [this.sources, this.add, this.progress, this.preview, this.error] = [sources, add, '', null, null];
-    this.#previous = this.#previous.then(() => (signal.aborted ? undefined : this.#run(signal)));
+    this.#previousCheck = this.#previousCheck.then(() => (signal.aborted ? undefined : this.#run(signal)));
   }
 
   /** Starts the load, even if the preview has errors that lose data. */
   confirm(): void {
     this.isStarting = true;
-    this.#decide(true);
+    this.#resolveConfirmation(true);
   }
 
-  /** Ends the check, and discards the files in the node. A load that has begun goes on. */
+  /** Aborts the check, and discards the files uploaded to the node. A load that has already started continues. */
   cancel(): void {
-    this.#checking.abort();
-    this.#decide(false);
+    this.#checkAborter.abort();
+    this.#resolveConfirmation(false);
   }
 
   async #run(signal: AbortSignal): Promise<void> {
@@ -59,7 +63,7 @@ export class PendingLoad {
       await withCheckedFiles(context, { lab, add, sources }, async (preview, id) => {
         if (signal.aborted) return;
         this.preview = preview;
-        if (!(await new Promise<boolean>((decide) => (this.#decide = decide)))) return;
+        if (!(await new Promise<boolean>((decide) => (this.#resolveConfirmation = decide)))) return;
         const { runId } = await shell.client.call('data.load', { id, ignoreErrors: this.losses.length > 0 });
         shell.follow(lab, runId, 'load-data');
         this.onStarted();

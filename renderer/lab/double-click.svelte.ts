@@ -1,14 +1,15 @@
 import type { LabState } from './lab-state.svelte.ts';
 
-/** Milliseconds in which most second clicks come. */
-const usualGap = 250;
+/** The time within which the second click of most double-clicks arrives. */
+const doubleClickGapMs = 250;
 
 /**
- * Lets a double-click on a node open its shell, although the first click selects the node. That opens the side panel
- * and moves the nodes, so the panel waits for a moment, and a slower second click counts wherever it lands.
+ * Makes a double-click on a node open its shell. The first click selects the node, which opens the side panel and
+ * shifts the nodes away from under the pointer. The panel is therefore delayed briefly, and a slower second click
+ * counts for the same node wherever it lands.
  */
 export class DoubleClick {
-  /** The node whose click has opened the side panel. */
+  /** The node that the first click selected, if that click opens the side panel. */
   #node: string | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isWaiting = $state(false);
@@ -18,22 +19,22 @@ export class DoubleClick {
     private readonly openShell: (node: string) => void,
   ) {}
 
-  /** Whether the side panel still has to stay closed. */
+  /** Whether the side panel must stay closed because a second click may follow. */
   get isWaiting(): boolean {
     return this.#isWaiting;
   }
 
-  /** For the capture phase of the whole screen. */
+  /** The click handler, to be attached to the whole lab screen in the capture phase. */
   readonly onclick = (event: MouseEvent): void => {
     if (event.detail === 2 && this.#node !== null) return event.stopPropagation();
     const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
     this.#node = event.detail === 1 && !this.lab.hasSelection ? (card?.dataset['node'] ?? null) : null;
     this.#isWaiting = this.#node !== null;
     clearTimeout(this.#timer);
-    if (this.#isWaiting) this.#timer = setTimeout(() => (this.#isWaiting = false), usualGap);
+    if (this.#isWaiting) this.#timer = setTimeout(() => (this.#isWaiting = false), doubleClickGapMs);
   };
 
-  /** The same. */
+  /** The double-click handler, attached in the same way as `onclick`. */
   readonly ondblclick = (event: MouseEvent): void => {
     if (this.#node === null) return;
     event.stopPropagation();

@@ -13,7 +13,10 @@
   const goHome = (): void => shell.router.go({ page: 'home' });
 </script>
 
-<!-- A notice above the last view of a destroyed lab. If there never was a view, the notice is the whole page. -->
+<!--
+  Reports that the open lab was destroyed or cannot be found. The notice appears above the lab's last view, or fills the
+  page if no view was ever received.
+-->
 {#if lab.live !== null}
   <div class="end" role="alert">
     <Mark kind="danger" />

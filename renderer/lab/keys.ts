@@ -4,7 +4,7 @@ import type { DockState } from './dock/dock-state.svelte.ts';
 import type { LabState } from './lab-state.svelte.ts';
 import { stepEvent } from './recorder/marks.ts';
 
-/** What the keys can do apart from changing the state of the screen. */
+/** The callbacks for shortcuts that do more than change the screen's state. */
 export interface KeyDoors {
   openBreak(): void;
   addNode(): void;
@@ -15,17 +15,20 @@ export class LabKeys {
   constructor(
     private readonly lab: LabState,
     private readonly dock: DockState,
-    private readonly doors: KeyDoors,
+    private readonly callbacks: KeyDoors,
   ) {}
 
-  /** Handles a key in a terminal. Returns whether it is the page's, so that the shell does not get it. */
+  /**
+   * Handles a key pressed in a terminal. Returns true if it is one of the page's shortcuts, which must not reach the
+   * shell.
+   */
   takes(event: KeyboardEvent): boolean {
     if (keyOf('page', event) === 'palette') return true;
-    const session = this.#focused();
+    const session = this.#findFocusedSession();
     switch (keyOf('terminal', event)) {
       case 'copy': {
         const text = session?.terminal.getSelection() ?? '';
-        // The browser tells the user if this is not allowed.
+        // Ignore a rejection: the browser itself tells the user if clipboard access is denied.
         if (text !== '') void navigator.clipboard.writeText(text).catch(() => undefined);
         break;
       }
@@ -39,7 +42,7 @@ export class LabKeys {
         document.getElementById(`tab-${this.dock.tabs.left}`)?.focus();
         break;
       case null:
-        return this.#takesDockKey(event);
+        return this.#handleDockKey(event);
     }
     event.preventDefault();
     return true;
@@ -47,12 +50,13 @@ export class LabKeys {
 
   /** Handles keys outside of terminals. */
   onkeydown(event: KeyboardEvent): void {
-    if (event.defaultPrevented || this.#takesDockKey(event) || takesKeys(event.target)) return;
-    if (this.#does(event)) event.preventDefault();
+    if (event.defaultPrevented || this.#handleDockKey(event) || takesKeys(event.target)) return;
+    if (this.#handleLabKey(event)) event.preventDefault();
   }
 
-  #does(event: KeyboardEvent): boolean {
-    const { lab, doors } = this;
+  /** Runs the lab shortcut for this key, and returns whether it was handled. */
+  #handleLabKey(event: KeyboardEvent): boolean {
+    const { lab, callbacks: doors } = this;
     switch (keyOf('lab', event)) {
       case 'break':
         doors.openBreak();
@@ -81,9 +85,10 @@ export class LabKeys {
     }
   }
 
-  #takesDockKey(event: KeyboardEvent): boolean {
+  /** Runs the dock shortcut for this key, and returns whether it was handled. */
+  #handleDockKey(event: KeyboardEvent): boolean {
     const { lab, dock } = this;
-    let focused = this.#focused()?.key ?? dock.tabs.left;
+    let focused = this.#findFocusedSession()?.key ?? dock.tabs.left;
     switch (keyOf('dock', event)) {
       case 'toggle':
         lab.resize({ dockShown: !lab.sizes.dockShown });
@@ -107,7 +112,7 @@ export class LabKeys {
     return true;
   }
 
-  #focused() {
+  #findFocusedSession() {
     return [...this.dock.sessions.values()].find(({ terminal }) => terminal.element?.contains(document.activeElement));
   }
 }

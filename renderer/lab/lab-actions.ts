@@ -11,7 +11,10 @@ import { labWords } from './words.ts';
 
 const words = labWords.palette;
 
-/** The palette's actions for the open lab. The run page also uses the ids `shell:NODE`. */
+/**
+ * Builds the command palette's actions for the open lab: those for its nodes and databases, the recipe's actions, and
+ * the canvas and dock toggles. The run page relies on the ids `shell:NODE` too.
+ */
 export function labActions(
   lab: LabState,
   dock: DockState,
@@ -24,8 +27,8 @@ export function labActions(
   const running = view.nodes.filter((node) => node.state === 'running').map((node) => node.name);
   const nodes = view.nodes.flatMap((node): readonly Action[] => {
     const name = node.name;
-    const leads = leaderNote(view, name);
-    const led = leadersOf(view).filter((one) => one.node === name);
+    const leadershipNote = leaderNote(view, name);
+    const ledDatabases = leadersOf(view).filter((one) => one.node === name);
     return [
       {
         id: `shell:${name}`,
@@ -54,8 +57,8 @@ export function labActions(
       ...tasks.changes(name).map((item): Action => ({
         id: `${item.id}:${name}`,
         title: item.title,
-        group: leads === null ? name : `${name}, ${leads}`,
-        also: led.map(({ short }) => `${short} ${words.leading}`).join(' '),
+        group: leadershipNote === null ? name : `${name}, ${leadershipNote}`,
+        also: ledDatabases.map(({ short }) => `${short} ${words.leading}`).join(' '),
         run: item.run,
       })),
     ];
@@ -126,7 +129,7 @@ export function labActions(
       run: () => dock.toggleOption(option),
     })),
   ];
-  const grow: readonly Action[] =
+  const addNodeActions: readonly Action[] =
     lab.recipe?.canResize === true
       ? [
           {
@@ -138,5 +141,5 @@ export function labActions(
           },
         ]
       : [];
-  return [...nodes, ...databases, ...actions.actions(), ...grow, ...screen];
+  return [...nodes, ...databases, ...actions.actions(), ...addNodeActions, ...screen];
 }

@@ -16,9 +16,13 @@
   import ViewTabs from './view-tabs.svelte';
   import { labWords } from './words.ts';
 
+  /**
+   * The lab screen's part of the top bar: the lab's name and menu, the recipe chip, the view tabs, and the buttons for
+   * walkthroughs, faults and tests.
+   */
   interface Props {
     parts: Pick<LabParts, 'breaks' | 'tests' | 'walkthrough' | 'recording'>;
-    /** Of the lab's menu. */
+    /** The entries of the menu under the lab's name. */
     items: readonly MenuEntry[];
   }
   let { parts, items }: Props = $props();
@@ -34,7 +38,7 @@
   }
 </script>
 
-<!-- The top bar belongs to the app, not to this screen. -->
+<!-- The top bar belongs to the app, so this content is rendered into it through portals. -->
 {#if lab.live !== null}
   {@const { recipeTitle, nodes, place } = lab.live}
   {@const chip = pageWords.top.chip(recipeTitle, nodes.length, place)}

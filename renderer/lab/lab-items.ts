@@ -16,7 +16,7 @@ import { words as pageWords } from '../lib/words.ts';
 import type { RecordingState } from '../walkthrough/recording.svelte.ts';
 import { labWords } from './words.ts';
 
-interface Parts {
+interface LabMenuDependencies {
   readonly lab: LabState;
   readonly actions: ActionTasks;
   readonly labTasks: LabTasks;
@@ -24,14 +24,14 @@ interface Parts {
   readonly isSaving: boolean;
   readonly onScript: (lab: string) => void;
   readonly onDocuments: () => void;
-  /** The items for snapshots. */
+  /** The menu items for taking and restoring snapshots. */
   readonly snapshots: readonly MenuItem[];
-  /** The walkthroughs for this lab. */
+  /** The menu entries for the walkthroughs that apply to this lab. */
   readonly walkthroughs: readonly MenuEntry[];
   readonly recording: RecordingState;
 }
 
-/** The menu under the lab's name. */
+/** Builds the entries of the menu under the lab's name in the top bar. */
 export function labItems({
   lab,
   actions,
@@ -42,7 +42,7 @@ export function labItems({
   snapshots,
   walkthroughs,
   recording,
-}: Parts): readonly MenuEntry[] {
+}: LabMenuDependencies): readonly MenuEntry[] {
   const words = labWords.lab;
   const states = lab.live?.nodes.map((node) => node.state) ?? [];
   const documents = lab.recipe?.documents;

@@ -6,16 +6,20 @@
   import Splitter from './splitter.svelte';
   import { labWords } from './words.ts';
 
+  /**
+   * The resizable layout of the lab screen: an optional pane at the left, the canvas with cards at its right, and the
+   * dock (terminals, logs and other tabs) at the bottom.
+   */
   interface Props {
-    /** Left of everything else: a walkthrough or a challenge. */
+    /** The leftmost column: a walkthrough or a challenge. */
     pane: Snippet | null;
-    /** A row between the strip and the canvas. */
+    /** An optional row above the canvas. */
     above: Snippet | null;
     canvas: Snippet;
-    /** Right of the canvas, one below the other: the incident or a run, and the side panel. */
+    /** The cards stacked at the right of the canvas: the incident or a run, and the side panel. */
     cards: Snippet | null;
     dock: Snippet;
-    /** The dock is as high as its content. */
+    /** Whether the dock is only as tall as its content, and so cannot be resized. */
     isDockLow: boolean;
   }
   let { pane, above, canvas, cards, dock, isDockLow }: Props = $props();
@@ -26,19 +30,20 @@
   const height = $derived(innerHeight.current ?? 900);
   const isNarrow = $derived(width <= 1200);
 
-  const widest = $derived(Math.max(340, width - 480));
-  const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), widest));
-  const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), widest));
+  const maxColumnWidth = $derived(Math.max(340, width - 480));
+  const paneWidth = $derived(Math.min(lab.sizes.steps ?? (isNarrow ? 328 : 384), maxColumnWidth));
+  const cardsWidth = $derived(Math.min(lab.sizes.side ?? (isNarrow ? 340 : 392), maxColumnWidth));
   let rowsHeight = $state(0);
   let aboveHeight = $state(0);
   /**
-   * What leaves the canvas half of the window. What a pane asks for is mostly typed, so the dock gets a few more rows.
+   * The dock's default height, which leaves half of the window to the canvas. With a pane open the dock is a little
+   * taller, because walkthroughs and challenges mostly ask the user to type.
    */
-  const usualDock = $derived(
+  const defaultDockHeight = $derived(
     Math.max(200, rowsHeight - aboveHeight - 1 - Math.ceil(height * (pane === null ? 0.5 : 0.44))),
   );
-  const highest = $derived(Math.max(120, height - 320));
-  const dockHeight = $derived(Math.min(lab.sizes.dock ?? usualDock, highest));
+  const maxDockHeight = $derived(Math.max(120, height - 320));
+  const dockHeight = $derived(Math.min(lab.sizes.dock ?? defaultDockHeight, maxDockHeight));
 </script>
 
 <div class="columns">
@@ -50,7 +55,7 @@
       name={pageWords.walkthrough.width}
       size={paneWidth}
       min={320}
-      max={widest}
+      max={maxColumnWidth}
       onSize={(steps) => lab.resize({ steps })}
     />
   {/if}
@@ -70,7 +75,7 @@
           name={words.sideWidth}
           size={cardsWidth}
           min={300}
-          max={widest}
+          max={maxColumnWidth}
           onSize={(side) => lab.resize({ side })}
         />
         <div class="cards">{@render cards()}</div>
@@ -83,7 +88,7 @@
           name={words.dockHeight}
           size={dockHeight}
           min={80}
-          max={highest}
+          max={maxDockHeight}
           onSize={(dock) => lab.resize({ dock })}
         />
       {/if}
@@ -140,7 +145,7 @@
   .dock {
     grid-area: 4 / 1 / auto / -1;
   }
-  /* Above a terminal, the cards would be too low. */
+  /* The cards span the dock's row too, because above a terminal they would be too short. */
   .tall .side {
     grid-row-end: -1;
   }

@@ -28,7 +28,10 @@ import { Upload } from './upload/upload.svelte.ts';
 import { WritingState } from './writing/writing-state.svelte.ts';
 import { DiskTasks } from './breaking/disk-tasks.svelte.ts';
 
-/** Everything that acts on the lab of a screen, connected with each other. */
+/**
+ * Creates and wires together the state and task objects of one lab screen. It also has the operations that several of
+ * them share: opening a shell, an upload or the logs.
+ */
 export class LabParts {
   readonly captures: CaptureState;
   readonly dock: DockState;
@@ -51,7 +54,7 @@ export class LabParts {
   readonly challenge: ChallengeState;
   readonly keys: LabKeys;
   readonly writing: WritingState;
-  /** The files of the open dialog. */
+  /** The state of the upload dialog, or null while it is closed. */
   upload = $state.raw<Upload | null>(null);
   readonly logs = new LogsState(() => {
     this.lab.resize({ dockShown: true });
@@ -90,7 +93,7 @@ export class LabParts {
       openUpload: this.openUpload,
       openNodeActions: (node) => this.menus.openNodeActions(node),
       hasActions: (node) => this.actions.has(node),
-      // The menu that it comes from first closes and returns the focus.
+      // Wait one frame, so that the calling menu closes and restores the focus first.
       openBreak: (node) => requestAnimationFrame(() => this.breaks.open(node)),
       bringBack: (node) => this.repairs.bringBack(node),
     });
@@ -115,12 +118,12 @@ export class LabParts {
     return this.lab.hasSelection && !this.doubleClick.isWaiting;
   }
 
-  /** Shows a shell on a node and gives it the keyboard. */
+  /** Shows a shell on a node and focuses it. */
   readonly openShell = (node: string): void => this.typeInto(node, '');
 
   /**
-   * Types a command into the shell of a node, without pressing Enter.
-   * @param busy keys of shells that it must not go to
+   * Types a command into a shell on a node, without pressing Enter.
+   * @param busy the keys of shells that must not receive the command
    */
   readonly typeInto = (node: string, command: string, busy: readonly string[] = []): void => {
     this.lab.resize({ dockShown: true });
@@ -130,18 +133,18 @@ export class LabParts {
   };
 
   /**
-   * Shows a shell on a node without giving it the keyboard.
-   * @param key of the shell that is meant, if this page has it
+   * Shows a shell on a node without focusing it.
+   * @param key the shell to prefer, if it is open in this page
    */
   showShell(node: string, key: string | null = null): void {
     const shells = this.dock.tabs.shells.filter((shell) => shell.node === node);
-    const there = shells.find((shell) => shell.key === key) ?? shells[0];
+    const existingShell = shells.find((shell) => shell.key === key) ?? shells[0];
     this.lab.resize({ dockShown: true });
-    if (there === undefined) this.dock.newShell(node);
-    else this.dock.show(there.key);
+    if (existingShell === undefined) this.dock.newShell(node);
+    else this.dock.show(existingShell.key);
   }
 
-  /** Asks which files go where on a node. @param files those that were dropped on it */
+  /** Opens the dialog that uploads files to a node. @param files the files that were dropped on the node, if any */
   readonly openUpload = (node: string, files?: Promise<readonly Picked[]>): void => {
     this.upload = new Upload(this.lab.client, this.lab.name, node);
     if (files !== undefined) void this.upload.take(files);

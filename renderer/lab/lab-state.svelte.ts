@@ -15,33 +15,34 @@ import { Past } from './past.svelte.ts';
 import { sharedParts } from './shared-parts.ts';
 import { keepStored, layersSchema, readStored, sizesSchema } from './stored.ts';
 
-/** The views of the canvas. Only labs with OVN have the second one. */
+/** The views of the canvas. Only labs with OVN have the `network` view. */
 export type CanvasView = 'cluster' | 'network';
 
 const noFaults: LinkOverview = { all: [], sides: null, others: [] };
 
-/** In CSS pixels. Null for the default size. */
-interface Sizes {
+/** The layout of the lab screen. Sizes are in CSS pixels, and null means the default size. */
+interface LayoutSizes {
   readonly side: number | null;
-  /** Width of a walkthrough. */
+  /** The width of the walkthrough or challenge pane. */
   readonly steps: number | null;
   readonly dock: number | null;
   readonly dockShown: boolean;
 }
 
 /**
- * The shared state of a lab's screen: the observed lab, the selection and the sizes. `view` and `cards` are what is
- * shown, which may be a past view. `live` is always the present, and is what actions use.
+ * The state that all components of a lab screen share: the observed lab, the selection and the layout. `view` and
+ * `cards` are what is displayed, which can be a past view from the flight recorder. `live` is always the present, and
+ * actions use it.
  */
 export class LabState {
   #live = $state.raw<LabView | null>(null);
   #recipe = $state.raw<LabRecipe | null>(null);
-  /** The recipe and version that `#recipe` follows. */
-  #followed: { readonly version: string; readonly stop: () => void } | null = null;
+  /** The recipe version that `#recipe` is subscribed to, and the function that unsubscribes. */
+  #recipeSubscription: { readonly version: string; readonly stop: () => void } | null = null;
   #events = $state.raw<readonly LabEvent[]>([]);
   #nodeLines = $state.raw<NodeLines | null>(null);
-  /** The engine's command for which `#nodeLines` were asked. Null if they have to be asked again. */
-  #linesAsked: Pick<LabView, 'cli'> | null = null;
+  /** The engine's CLI for which `#nodeLines` was requested, or null if it must be requested again. */
+  #nodeLinesRequest: Pick<LabView, 'cli'> | null = null;
   #cards: ReadonlyMap<string, Card> = noCards;
   readonly #shownCards = $derived.by(() => {
     this.#cards = this.view === null ? noCards : cardsOf(this.view, this.#cards);
@@ -61,25 +62,25 @@ export class LabState {
   #entity = $state.raw<string | null>(null);
   #isWhole = $state(false);
   #canvas = $state.raw<CanvasView>('cluster');
-  /** The layers that the user has turned on or off. */
+  /** The canvas layers that the user has turned on or off, overriding the defaults. */
   #layers = $state.raw<Partial<Record<Layer, boolean>>>({});
   readonly #shownLayers = $derived.by(() => ({ ...defaultLayers(this.#live), ...this.#layers }));
-  #sizes = $state.raw<Sizes>({
+  #sizes = $state.raw<LayoutSizes>({
     side: null,
     steps: null,
     dock: null,
     dockShown: true,
   });
   #isDockMaximised = $state(false);
-  /** Milliseconds by which the backend's clock is ahead of this page's. */
-  #skew = 0;
+  /** How far the backend's clock is ahead of this page's. */
+  #clockSkewMs = 0;
   readonly past: Past;
 
   constructor(
     readonly client: Client,
     readonly name: string,
     private readonly storage: Storage,
-    private readonly recipeOf: (kind: string) => RecipeCard | undefined,
+    private readonly findRecipe: (kind: string) => RecipeCard | undefined,
   ) {
     this.past = new Past(client, name);
     this.#layers = readStored(storage, name, 'layers', layersSchema) ?? this.#layers;
@@ -88,65 +89,71 @@ export class LabState {
 
   /** Starts watching the lab. Returns a function that stops it. */
   watch(): () => void {
-    const undo = [
+    const unsubscribers = [
       followLab(
         this.client,
         this.name,
-        (view) => this.#take(view),
+        (view) => this.#applyView(view),
         (error) => (this.#end = { error }),
         { boundPortsOnly: true },
       ),
-      this.client.subscribe('events', { lab: this.name }, (batch) => this.#record(batch)),
-      () => this.#followed?.stop(),
+      this.client.subscribe('events', { lab: this.name }, (batch) => this.#appendEvents(batch)),
+      () => this.#recipeSubscription?.stop(),
     ];
-    return () => undo.forEach((stop) => stop());
+    return () => unsubscribers.forEach((stop) => stop());
   }
 
-  #take(next: LabView): void {
+  #applyView(next: LabView): void {
     const view = this.#live === null ? next : sharedParts(this.#live, next);
-    this.#skew = view.at - Date.now();
+    this.#clockSkewMs = view.at - Date.now();
     this.#end = null;
     this.#live = view;
     this.#followRecipe(view);
-    if (this.#linesAsked === null || this.#linesAsked.cli !== view.cli) void this.#askLines(view);
-    const present = this.#nodes.filter((name) => view.nodes.some((node) => node.name === name));
-    if (present.length !== this.#nodes.length) this.#nodes = present;
+    if (this.#nodeLinesRequest === null || this.#nodeLinesRequest.cli !== view.cli) void this.#fetchNodeLines(view);
+    const remainingNodes = this.#nodes.filter((name) => view.nodes.some((node) => node.name === name));
+    if (remainingNodes.length !== this.#nodes.length) this.#nodes = remainingNodes;
   }
 
-  /** A restore, or a new lab with the same name, can bring another version. */
+  /**
+   * Subscribes to the lab's recipe, and resubscribes if its version changes, which a restore or a new lab with the same
+   * name can cause.
+   */
   #followRecipe({ request }: LabView): void {
     const version = `${request.recipe} ${request.recipeVersion ?? ''}`;
-    if (version === this.#followed?.version) return;
-    this.#followed?.stop();
+    if (version === this.#recipeSubscription?.version) return;
+    this.#recipeSubscription?.stop();
     this.#recipe = null;
     const stop = this.client.subscribe(
       'labRecipe',
       { lab: this.name },
       (recipe) => (this.#recipe = recipe),
-      // The next view asks again.
-      () => (this.#followed = null),
+      // If the subscription fails, the next view subscribes again.
+      () => (this.#recipeSubscription = null),
     );
-    this.#followed = { version, stop };
+    this.#recipeSubscription = { version, stop };
   }
 
-  async #askLines(asked: Pick<LabView, 'cli'>): Promise<void> {
-    this.#linesAsked = asked;
+  async #fetchNodeLines(request: Pick<LabView, 'cli'>): Promise<void> {
+    this.#nodeLinesRequest = request;
     this.#nodeLines = null;
-    // It fails while the engine does not respond, which the view shows.
+    // The call fails while the engine is unresponsive. The view already reports that, so the error is ignored.
     const lines = await this.client.call('lab.nodeLines', { lab: this.name }).catch(() => null);
-    if (this.#linesAsked !== asked) return;
+    if (this.#nodeLinesRequest !== request) return;
     this.#nodeLines = lines;
-    if (lines === null) this.#linesAsked = null;
+    if (lines === null) this.#nodeLinesRequest = null;
   }
 
-  /** After a reconnect, the backend sends all events again from the first one. */
-  #record(batch: readonly LabEvent[]): void {
+  /**
+   * Appends a batch of events. After a reconnect the backend resends all events from the first, and that batch replaces
+   * the list.
+   */
+  #appendEvents(batch: readonly LabEvent[]): void {
     const first = batch[0];
-    const again = first !== undefined && this.#events[0]?.timestamp === first.timestamp;
-    this.#events = again ? batch : [...this.#events, ...batch];
+    const isResent = first !== undefined && this.#events[0]?.timestamp === first.timestamp;
+    this.#events = isResent ? batch : [...this.#events, ...batch];
   }
 
-  /** The view that is shown. Null before the first one, and for a time that was not recorded. */
+  /** The displayed view, live or past. Null before the first view arrives, and for a time that was not recorded. */
   get view(): LabView | null {
     return this.past.shown === null ? this.#live : this.past.view;
   }
@@ -154,7 +161,9 @@ export class LabState {
   get live(): LabView | null {
     return this.#live;
   }
-  /** What a user would type for actions on nodes. Null while the lab's engine has not said it. */
+  /**
+   * The command lines that a user would type for actions on nodes, or null until the lab's engine has reported them.
+   */
   get nodeLines(): NodeLines | null {
     return this.#nodeLines;
   }
@@ -167,67 +176,70 @@ export class LabState {
   get links(): readonly ReplicationLink[] {
     return this.#links;
   }
-  /** The bad links and the partition of the shown view. */
+  /** The faulty links and the partition in the displayed view. */
   get faults(): LinkOverview {
     return this.#shownFaults;
   }
-  /** Set when the lab was destroyed, or if there is none with this name. */
+  /** Non-null once the lab has been destroyed, or if no lab has this name. */
   get end(): { readonly error: WireError | null } | null {
     return this.#end;
   }
-  /** The version that this lab has. Until the backend responds, that of the list if it is the same. */
+  /**
+   * The lab's recipe, in the version that the lab uses. Until the backend responds, falls back to the entry of the
+   * recipe list if that is the same version.
+   */
   get recipe(): RecipeCard | undefined {
     if (this.#recipe !== null) return this.#recipe.card ?? undefined;
     const request = this.#live?.request;
-    const listed = request === undefined ? undefined : this.recipeOf(request.recipe);
-    return listed?.version?.hash === request?.recipeVersion ? listed : undefined;
+    const listedRecipe = request === undefined ? undefined : this.findRecipe(request.recipe);
+    return listedRecipe?.version?.hash === request?.recipeVersion ? listedRecipe : undefined;
   }
-  /** Why the recipe cannot be read, and whether new labs would get another one. */
+  /** Notes on the lab's recipe: why it cannot be read, and whether new labs would get a different version. */
   get recipeNotes(): Omit<LabRecipe, 'card'> {
     return this.#recipe ?? {};
   }
 
   /** The time of the shown view by the backend's clock. While live, it changes ten times a second. */
   get nowFine(): number {
-    return this.past.shown ?? tenths.now + this.#skew;
+    return this.past.shown ?? tenths.now + this.#clockSkewMs;
   }
   /** The time of the shown view by the backend's clock. While live, it changes once a second. */
   get now(): number {
     return this.past.shown ?? this.present;
   }
-  /** The present by the backend's clock. It changes once a second. */
+  /** The current time by the backend's clock, even while a past view is shown. It changes once a second. */
   get present(): number {
-    return seconds.now + this.#skew;
+    return seconds.now + this.#clockSkewMs;
   }
 
-  /** Names of the selected nodes, in the order of their selection. */
+  /** The names of the selected nodes, in the order in which they were selected. */
   get nodes(): readonly string[] {
     return this.#nodes;
   }
-  /** The selected node. Null if there is none or several. */
+  /** The selected node, or null unless exactly one is selected. */
   get node(): string | null {
     return this.#nodes.length === 1 ? (this.#nodes[0] ?? null) : null;
   }
   get database(): string | null {
     return this.#database;
   }
-  /** Key of the selected tunnel or replication link. */
+  /** The key of the selected tunnel or replication link. */
   get link(): string | null {
     return this.#link;
   }
-  /** Id of the selected switch, router or port. */
+  /** The id of the selected logical switch, router or port. */
   get object(): string | null {
     return this.#object;
   }
-  /** Key of the selected instance, pool or the like. */
+  /** The key of the selected entity of the product, such as an instance or a storage pool. */
   get entity(): string | null {
     return this.#entity;
   }
-  /** Whether anything is selected, or the lab as a whole. The side panel is open then. */
+  /** Whether the lab as a whole or anything in it is selected. The side panel is then open. */
   get hasSelection(): boolean {
     return this.#isWhole || this.#hasPart;
   }
-  /** Whether the side panel describes the lab. */
+  /** Whether the lab as a whole is selected, so that the side panel describes the lab itself. */
   get isWhole(): boolean {
     return this.#isWhole && !this.#hasPart;
   }
@@ -252,7 +264,7 @@ export class LabState {
     const others = this.#nodes.filter((other) => other !== name);
     this.selectNodes(!add ? [name] : others.length < this.#nodes.length ? others : [...others, name]);
   }
-  /** Selects a database, and with `node` its copy on that node. */
+  /** Selects a database or, with `node`, its replica on that node. */
   selectDatabase(id: string | null, node: string | null = null): void {
     this.#database = id;
     this.selectNodes(node === null ? [] : [node]);
@@ -279,24 +291,24 @@ export class LabState {
     this.#entity = key;
   }
   /**
-   * Clears the selected nodes, link or object, or else the selected database, or else the lab. Returns false if nothing
-   * was selected.
+   * Clears one level of the selection: the nodes, link, object or entity first, then the database, then the lab.
+   * Returns false if nothing was selected.
    */
   deselect(): boolean {
     if (this.#nodes.length > 0 || (this.#link ?? this.#object ?? this.#entity) !== null) {
       this.selectNodes([]);
       return true;
     }
-    const had = this.hasSelection;
+    const hadSelection = this.hasSelection;
     if (this.#database === null) this.#isWhole = false;
     this.#database = null;
-    return had;
+    return hadSelection;
   }
 
   get canvas(): CanvasView {
     return this.#canvas;
   }
-  /** What the other view does not show is deselected. */
+  /** Switches the canvas view. A selected logical object is deselected in the cluster view, which does not show it. */
   showCanvas(view: CanvasView): void {
     if (view === 'cluster') this.#object = null;
     this.#canvas = view;
@@ -310,15 +322,15 @@ export class LabState {
     keepStored(this.storage, this.name, 'layers', this.#layers);
   }
 
-  get sizes(): Sizes {
+  get sizes(): LayoutSizes {
     return this.#sizes;
   }
-  resize(change: Partial<Sizes>): void {
+  resize(change: Partial<LayoutSizes>): void {
     this.#sizes = { ...this.#sizes, ...change };
     keepStored(this.storage, this.name, 'sizes', this.#sizes);
   }
 
-  /** Whether the dock has the place of the canvas. Not stored, so that a lab always opens with its canvas. */
+  /** Whether the dock replaces the canvas. This is not stored, so that a lab always opens with its canvas. */
   get isDockMaximised(): boolean {
     return this.#isDockMaximised && this.#sizes.dockShown;
   }
@@ -328,5 +340,5 @@ export class LabState {
   }
 }
 
-/** lab.svelte sets it, and the components below it call `getLab()`. */
+/** The Svelte context with the open lab's state. lab.svelte sets it, and its descendants call `getLab()`. */
 export const [getLab, setLab] = createContext<LabState>();

@@ -44,16 +44,20 @@
   import { setWriting } from './writing/writing-state.svelte.ts';
   import WritingSwitch from './writing/writing-switch.svelte';
 
+  /**
+   * The lab screen. It creates the lab's state, provides it as context, and assembles the headline strip, the canvas,
+   * the cards, the dock and the lab's dialogs. If the route asks for the lab's results, it shows those instead.
+   */
   interface Props {
-    /** Name of the lab. Another lab needs a new instance of this component. */
+    /** The name of the lab. It is read once, so another lab needs a new instance of this component. */
     lab: string;
     client: Client;
     onScript: (lab: string) => void;
-    /** Shows the files that the lab was made from, beginning with `file`. */
+    /** Opens the dialog with the files that the lab was created from, starting at `file`. */
     onDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
-    /** Id of the run that is shown in the place of the incident, or null. */
+    /** The id of the run whose progress is shown in a card beside the canvas, or null. */
     shownRun: string | null;
-    /** The same for a drill. */
+    /** The id of the drill that is shown beside the canvas, or null. */
     drill: string | null;
   }
   let { lab: name, client, onScript, onDocuments, shownRun, drill }: Props = $props();
@@ -78,10 +82,13 @@
   const runId = $derived(shownRun === null || walkthrough.owns(shownRun) ? null : shownRun);
   const hasPane = $derived(walkthrough.view !== null || challenge.view !== null);
   const hasRun = $derived(runId !== null || drills.drill !== null);
-  /** A run that changes the lab tells its own story. */
+  /** The incident to show. It is hidden while the card of a run that is changing the lab explains what happens. */
   const incident = $derived(hasRun && lab.live?.runId !== null ? null : parts.incident.incident);
   const hasCards = $derived(hasRun || parts.hasPanel || (incident !== null && !parts.incident.isFolded));
-  /** Only the side panel says how to go on with such a lab. */
+  /**
+   * Whether the lab's setup is unfinished or its recipe is unreadable. The side panel is then opened, because only it
+   * says how to continue.
+   */
   const isUnfinished = $derived(
     lab.live?.runId === null &&
       !isChangedElsewhere(lab.live) &&
@@ -129,7 +136,7 @@
     return () => lab.isWhole && lab.selectWhole(false);
   });
   $effect(() => {
-    // Read here, so that this runs when the theme changes.
+    // Read the theme here, so that the effect reruns when it changes.
     if (shell.theme.shown) dock.recolour();
   });
   $effect(() =>
@@ -195,7 +202,10 @@
 {/snippet}
 
 <div class="lab">
-  <!-- A walkthrough can replace its lab by a new one. Its pane says so. -->
+  <!--
+    A walkthrough can replace its lab with a new one. Its pane reports that, so the notice for a destroyed lab is
+    suppressed meanwhile.
+  -->
   {#if lab.end !== null && !('view' in route) && !(walkthrough.isWorking && lab.live !== null)}<Ended />{/if}
   {#if route.page === 'lab' && route.view === 'results'}
     <Results

@@ -4,8 +4,9 @@ import type { FollowUp } from '../../shared/model/request.ts';
 import type { LabState } from './lab-state.svelte.ts';
 
 /**
- * How the lab was made, according to its labels and nodes. The backend is asked again after each run, and when a node
- * is added or removed.
+ * How the lab was created, according to its labels and nodes: its source files, and the follow-up actions that its
+ * request planned for after the deploy. The side panel shows both. The backend is queried again after each run, and
+ * when a node is added or removed.
  */
 export class Made {
   #documents = $state.raw<readonly LabDocument[]>([]);
@@ -14,55 +15,57 @@ export class Made {
 
   constructor(private readonly lab: LabState) {}
 
-  /** The files it was made from. Empty until the backend responds. */
+  /** The files that the lab was created from. Empty until the backend responds. */
   get documents(): readonly LabDocument[] {
     return this.#documents;
   }
-  /** The actions planned after its deploy. Empty until the backend responds. */
+  /** The actions planned for after the deploy, with their state. Empty until the backend responds. */
   get followUps(): readonly FollowUp[] {
     return this.#followUps;
   }
-  /** Why these actions are unknown. */
+  /** The error that prevented reading the follow-up actions, or null. */
   get error(): WireError | null {
     return this.#error;
   }
-  /** Some of these actions are neither done nor skipped. */
+  /** Whether any follow-up action is neither done nor skipped. */
   get isOpen(): boolean {
     return this.#followUps.some(({ state }) => state !== 'done' && state !== 'left');
   }
-  /** It is unclear where to continue, so the user has to choose. */
+  /**
+   * Whether a follow-up action was interrupted or has an unknown state, so that the user must choose where to continue.
+   */
   get asks(): boolean {
     return this.#followUps.some(({ state }) => state === 'begun' || state === 'unknown');
   }
 
-  /** Keeps it up to date. Call it while a component is created. */
+  /** Creates the effects that keep this object up to date. Call it during a component's initialisation. */
   readonly follow = (): void => {
-    // A text, so that new views with the same nodes change nothing.
+    // Join the names into a string, so that a new view with the same nodes does not rerun the effects.
     const nodes = $derived(this.lab.live?.nodes.map(({ name }) => name).join(' ') ?? null);
-    const free = $derived(this.lab.live?.runId === null);
+    const isIdle = $derived(this.lab.live?.runId === null);
     const hasDocuments = $derived(this.lab.recipe?.documents !== undefined);
-    const hasNext = $derived((this.lab.live?.request.then?.length ?? 0) > 0);
+    const hasFollowUps = $derived((this.lab.live?.request.then?.length ?? 0) > 0);
     $effect(() => {
       if (nodes === null || !hasDocuments) return;
-      let current = true;
+      let isCurrent = true;
       this.lab.client.call('lab.documents', { lab: this.lab.name }).then(
-        ({ documents }) => current && (this.#documents = documents),
-        () => current && (this.#documents = []),
+        ({ documents }) => isCurrent && (this.#documents = documents),
+        () => isCurrent && (this.#documents = []),
       );
-      return () => (current = false);
+      return () => (isCurrent = false);
     });
     $effect(() => {
-      if (nodes === null || !free || !hasNext) return;
-      let current = true;
+      if (nodes === null || !isIdle || !hasFollowUps) return;
+      let isCurrent = true;
       this.lab.client.call('lab.followUps', { lab: this.lab.name }).then(
         (actions) => {
-          if (!current) return;
+          if (!isCurrent) return;
           this.#followUps = actions;
           this.#error = null;
         },
-        (thrown: unknown) => current && (this.#error = toWireError(thrown)),
+        (thrown: unknown) => isCurrent && (this.#error = toWireError(thrown)),
       );
-      return () => (current = false);
+      return () => (isCurrent = false);
     });
   };
 }

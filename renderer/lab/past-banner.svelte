@@ -7,7 +7,7 @@
   const words = labWords.past;
 </script>
 
-<!-- Shown on the canvas during a past view: a frame, and why there is no view. -->
+<!-- Frames the canvas while it shows a past view. If nothing was recorded at that time, it says why. -->
 {#if lab.past.shown !== null}
   <div class="frame"></div>
   {#if lab.past.why !== ''}

@@ -7,7 +7,7 @@
   const words = labWords.past;
 </script>
 
-<!-- The time of a past view, and a button back to live. -->
+<!-- A label on the canvas with the time of the past view being shown, and a button that returns to the live view. -->
 {#if lab.past.shown !== null}
   <div class="past-label" role="status">
     <b>{(lab.past.why === '' ? words.asItWas : words.unseen)(lab.past.shown)}</b>

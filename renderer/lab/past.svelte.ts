@@ -3,24 +3,31 @@ import type { Client } from '../../shared/rpc/client.ts';
 import { together } from './recorder/marks.ts';
 import { labWords } from './words.ts';
 
-/** Milliseconds. Times are shown in seconds, so "nothing at 18:45:51, begins at 18:45:51" would make no sense. */
-const almost = 2000;
+/**
+ * A time this close before the start of a recording shows its first view. Times are displayed in whole seconds, so
+ * "nothing at 18:45:51, begins at 18:45:51" would make no sense.
+ */
+const recordingStartToleranceMs = 2000;
 
-interface Answered {
-  /** The time that is shown. */
+interface PastViewResponse {
+  /** The time that is displayed to the user. */
   readonly at: number;
+  /** The time for which the view was requested. */
   readonly asked: number;
   readonly seen: PastView;
-  /** The backend did not respond. */
+  /** Whether the request to the backend failed. */
   readonly failed: boolean;
 }
 
-/** The time selected in the recorder, and the view of the lab that the backend recorded then. */
+/**
+ * Time travel on the lab screen: holds the time selected in the flight recorder, and fetches the view of the lab that
+ * the backend recorded at that time.
+ */
 export class Past {
   #cursor = $state.raw<number | null>(null);
-  #answered = $state.raw<Answered | null>(null);
-  #wanted: { readonly at: number; readonly asked: number } | null = null;
-  #asking = false;
+  #response = $state.raw<PastViewResponse | null>(null);
+  #pendingRequest: { readonly at: number; readonly asked: number } | null = null;
+  #isFetching = false;
 
   constructor(
     private readonly client: Client,
@@ -34,71 +41,78 @@ export class Past {
 
   /** The time that is shown. Null while live, and until the backend has responded. */
   get shown(): number | null {
-    return this.#answered?.at ?? null;
+    return this.#response?.at ?? null;
   }
 
-  /** The time that the backend was asked for, which is a little after an event. Null if `shown` is. */
+  /**
+   * The time for which the view was requested, which is slightly later than `shown` if an event is selected. Null
+   * whenever `shown` is null.
+   */
   get asked(): number | null {
-    return this.#answered?.asked ?? null;
+    return this.#response?.asked ?? null;
   }
 
-  /** Null if nothing was recorded, see `why`. Only valid while `shown` is not null. */
+  /** The recorded view, or null if nothing was recorded (see `why`). Only valid while `shown` is not null. */
   get view(): LabView | null {
-    return this.#answered?.seen.view ?? null;
+    return this.#response?.seen.view ?? null;
   }
 
   /** Why there is no view; empty if there is one. */
   get why(): string {
-    if (this.#answered === null || this.#answered.seen.view !== null) return '';
-    const { from, until } = this.#answered.seen;
-    if (this.#answered.failed) return labWords.past.failed;
+    if (this.#response === null || this.#response.seen.view !== null) return '';
+    const { from, until } = this.#response.seen;
+    if (this.#response.failed) return labWords.past.failed;
     return from === null ? labWords.past.before(until) : labWords.past.nobodyLooked(from, until);
   }
 
-  /** @param event the time is that of an event, so show the lab after it */
+  /**
+   * Selects a time, and fetches its view unless the current one covers it.
+   * @param event whether `at` is the time of an event, in which case the lab is shown as it was just after it
+   */
   go(at: number, event = false): void {
     this.#cursor = at;
     const asked = event ? at + together : at;
-    const known = this.#answered;
+    const previous = this.#response;
     if (
-      known !== null &&
-      known.seen.view !== null &&
-      (known.seen.from ?? -Infinity) <= asked &&
-      asked < known.seen.until
+      previous !== null &&
+      previous.seen.view !== null &&
+      (previous.seen.from ?? -Infinity) <= asked &&
+      asked < previous.seen.until
     ) {
-      this.#wanted = null;
-      this.#answered = { ...known, at, asked };
+      this.#pendingRequest = null;
+      this.#response = { ...previous, at, asked };
       return;
     }
-    this.#wanted = { at, asked };
-    if (!this.#asking) void this.#ask();
+    this.#pendingRequest = { at, asked };
+    if (!this.#isFetching) void this.#fetchPending();
   }
 
+  /** Returns to the live view. */
   live(): void {
     this.#cursor = null;
-    this.#wanted = null;
-    this.#answered = null;
+    this.#pendingRequest = null;
+    this.#response = null;
   }
 
-  /** One call at a time. Of the times selected meanwhile, only the last is asked for. */
-  async #ask(): Promise<void> {
-    this.#asking = true;
-    for (let next = this.#wanted; next !== null; next = this.#wanted) {
-      this.#wanted = null;
+  /** Fetches views, one request at a time. Of the times selected during a request, only the last is fetched next. */
+  async #fetchPending(): Promise<void> {
+    this.#isFetching = true;
+    for (let next = this.#pendingRequest; next !== null; next = this.#pendingRequest) {
+      this.#pendingRequest = null;
       const { at, asked } = next;
-      const answer = await this.#viewAt(asked).then(
+      const response = await this.#fetchView(asked).then(
         (seen) => ({ at, asked: Math.max(asked, seen.from ?? asked), seen, failed: false }),
         () => ({ at, asked, seen: { view: null, from: null, until: 0 }, failed: true }),
       );
-      if (this.#cursor !== null) this.#answered = answer;
+      if (this.#cursor !== null) this.#response = response;
     }
-    this.#asking = false;
+    this.#isFetching = false;
   }
 
-  /** Just before the recording begins, its first view. */
-  async #viewAt(at: number): Promise<PastView> {
+  /** Fetches the view at a time. For a time just before a recording starts, returns that recording's first view. */
+  async #fetchView(at: number): Promise<PastView> {
     const seen = await this.client.call('lab.past', { lab: this.lab, at });
-    if (seen.view !== null || seen.until - at > almost) return seen;
+    if (seen.view !== null || seen.until - at > recordingStartToleranceMs) return seen;
     return this.client.call('lab.past', { lab: this.lab, at: seen.until });
   }
 }

@@ -2,6 +2,7 @@
   import type { MenuEntry, MenuHead } from '../parts/kinds.ts';
   import Menu from '../parts/menu.svelte';
 
+  /** A context menu on the lab screen. It opens at a point instead of below a button. */
   interface Props {
     /** Where the menu opens, in CSS pixels of the window; null while it is closed. */
     at: { readonly x: number; readonly y: number } | null;

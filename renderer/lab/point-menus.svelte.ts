@@ -17,22 +17,25 @@ interface OpenMenu {
   readonly content: () => { readonly head?: MenuHead; readonly items: readonly MenuEntry[] };
 }
 
-/** What the menus consist of. */
-interface Parts {
+/** The sources of the menus' entries. */
+interface PointMenuDependencies {
   readonly tasks: NodeTasks;
   readonly actions: ActionTasks;
 }
 
-/** Menus without a button of their own: they open at the pointer, or from another menu. */
+/**
+ * The state of the lab screen's context menus for nodes. They have no button: they open at the pointer, or from another
+ * menu.
+ */
 export class PointMenus {
   #open = $state.raw<OpenMenu | null>(null);
 
   constructor(
     private readonly lab: LabState,
-    private readonly parts: Parts,
+    private readonly parts: PointMenuDependencies,
   ) {}
 
-  /** Null while none is open. */
+  /** The open menu with its current entries, or null if none is open. */
   get open(): (Omit<OpenMenu, 'content'> & ReturnType<OpenMenu['content']>) | null {
     return this.#open === null ? null : { at: this.#open.at, name: this.#open.name, ...this.#open.content() };
   }
@@ -41,28 +44,33 @@ export class PointMenus {
     this.#open = null;
   }
 
-  /** Actions apply to the present, so the canvas shows it again. */
+  /** Opens a menu. Its actions apply to the present, so the canvas returns to the live view. */
   #show(menu: OpenMenu): void {
     this.lab.past.live();
     this.#open = menu;
   }
 
-  /** Everything that can be done with a node. */
+  /** Opens the menu of everything that can be done with a node. */
   openNode(node: string, at: Point): void {
     const content = () => ({ items: this.parts.tasks.items(node) });
     this.#show({ name: labWords.lab.actionsFor(node), at, content });
   }
 
-  /** Called from a menu, which first closes and returns the focus. */
+  /**
+   * Opens the menu of the recipe's actions for a node. It waits one frame, so that the calling menu closes and restores
+   * the focus first.
+   */
   readonly openNodeActions = (node: string): void => {
     const { actions } = this.parts;
     const content = () => ({ head: actions.head(node), items: actions.items(node) });
-    requestAnimationFrame(() => this.#show({ name: labWords.actions.actionsFor(node), at: placeUnder(node), content }));
+    requestAnimationFrame(() =>
+      this.#show({ name: labWords.actions.actionsFor(node), at: getPointBelowNode(node), content }),
+    );
   };
 }
 
-/** Below the card of a node, or in the upper left of the window. */
-function placeUnder(node: string): Point {
+/** Returns the point below a node's card, or a point in the upper left of the window if the card is not shown. */
+function getPointBelowNode(node: string): Point {
   const card = document.querySelector(`[data-node="${CSS.escape(node)}"]`);
   const box = card?.getBoundingClientRect();
   return { x: box?.left ?? window.innerWidth / 3, y: box === undefined ? window.innerHeight / 3 : box.bottom + 4 };

@@ -1,7 +1,7 @@
 /**
- * Replaces every part of `next` that is equal in `before` by the object from `before`, so that values derived from it
- * stay valid. Both are JSON. `next` is changed in place.
- * @returns `before` if both are equal
+ * Structural sharing for JSON values: replaces every subtree of `next` that equals the one in `before` with the object
+ * from `before`, so that Svelte does not recompute what is derived from it. `next` is modified in place.
+ * @returns `before` if both are equal, otherwise `next`
  */
 export function sharedParts<T>(before: T, next: T): T {
   if (before === next) return before;
@@ -14,7 +14,7 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Whether all items are the same. */
+/** Shares the items of two arrays, and returns whether the arrays are equal. */
 function shareItems(before: readonly unknown[], next: unknown[]): boolean {
   let isSame = before.length === next.length;
   for (let index = 0; index < next.length; index += 1) {
@@ -24,6 +24,7 @@ function shareItems(before: readonly unknown[], next: unknown[]): boolean {
   return isSame;
 }
 
+/** Shares the fields of two objects, and returns whether the objects are equal. */
 function shareFields(before: Record<string, unknown>, next: Record<string, unknown>): boolean {
   let isSame = true;
   for (const name in next) {

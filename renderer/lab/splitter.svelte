@@ -1,38 +1,43 @@
 <script lang="ts">
   import { keyOf } from '../lib/keys.ts';
 
+  /** A divider of the lab screen that resizes a panel, by dragging or with the arrow keys. */
   interface Props {
     /** `x` is between two columns, `y` between two rows. */
     axis: 'x' | 'y';
     name: string;
-    /** Size in CSS pixels of the part after the splitter, or with `before` of the part before it. */
+    /**
+     * The size in CSS pixels of the panel being resized: the one after the splitter or, with `before`, the one before
+     * it.
+     */
     size: number;
     before?: boolean;
     min: number;
     max: number;
+    /** Receives the new size, or null to reset it to the default. */
     onSize: (size: number | null) => void;
   }
   let { axis, name, size, before = false, min, max, onSize }: Props = $props();
 
-  let start: { at: number; size: number } | null = null;
+  let dragStart: { at: number; size: number } | null = null;
   const clamp = (value: number): number => Math.round(Math.max(min, Math.min(max, value)));
-  const along = (event: PointerEvent): number => (axis === 'x' ? event.clientX : event.clientY);
+  const getPosition = (event: PointerEvent): number => (axis === 'x' ? event.clientX : event.clientY);
 
   function onpointerdown(event: PointerEvent): void {
     if (event.button !== 0) return;
     (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
-    start = { at: along(event), size };
+    dragStart = { at: getPosition(event), size };
     event.preventDefault();
   }
   function onpointermove(event: PointerEvent): void {
-    if (start !== null) onSize(clamp(start.size + (before ? -1 : 1) * (start.at - along(event))));
+    if (dragStart !== null) onSize(clamp(dragStart.size + (before ? -1 : 1) * (dragStart.at - getPosition(event))));
   }
   function onkeydown(event: KeyboardEvent): void {
     const keys = axis === 'x' ? ['ArrowLeft', 'ArrowRight'] : ['ArrowUp', 'ArrowDown'];
-    const [more, less] = before ? keys.toReversed() : keys;
+    const [growKey, shrinkKey] = before ? keys.toReversed() : keys;
     const key = keyOf('splitter', event);
-    if (key === 'move' && event.key === more) onSize(clamp(size + 16));
-    else if (key === 'move' && event.key === less) onSize(clamp(size - 16));
+    if (key === 'move' && event.key === growKey) onSize(clamp(size + 16));
+    else if (key === 'move' && event.key === shrinkKey) onSize(clamp(size - 16));
     else if (key === 'reset') onSize(null);
     else return;
     event.preventDefault();
@@ -52,8 +57,8 @@
   title="Drag; double-click resets"
   {onpointerdown}
   {onpointermove}
-  onpointerup={() => (start = null)}
-  onpointercancel={() => (start = null)}
+  onpointerup={() => (dragStart = null)}
+  onpointercancel={() => (dragStart = null)}
   ondblclick={() => onSize(null)}
   {onkeydown}
 ></div>

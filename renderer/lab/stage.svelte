@@ -9,11 +9,12 @@
   import PastLabel from './past-label.svelte';
   import { labWords } from './words.ts';
 
+  /** The main region of the lab screen: the cluster canvas or the Network view, with the notices that overlay it. */
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
     onAddNode: () => void;
-    /** At the upper right. */
+    /** Further notices, shown at the upper right. */
     children: Snippet;
   }
   let { onOpenShell, onMenu, onAddNode, children }: Props = $props();
@@ -21,14 +22,13 @@
   const words = labWords.lab;
   const lab = getLab();
 
-  /** F6 and the skip link focus the region itself. From there, an arrow key goes to the nodes or the switches. */
+  /** F6 and the skip link focus the region itself. From there, an arrow key moves the focus to a node or a switch. */
   function onkeydown({ key, target, currentTarget }: KeyboardEvent & { currentTarget: HTMLElement }): void {
     if (target === currentTarget && key.startsWith('Arrow'))
       currentTarget.querySelector<HTMLElement>(':is([data-node], [data-select])[tabindex="0"]')?.focus();
   }
 </script>
 
-<!-- The canvas, with what is shown on top of it. -->
 <!-- svelte-ignore a11y_no_noninteractive_element_interactions -->
 <main id="main" tabindex="-1" data-region="canvas" aria-label={words.canvas} {onkeydown}>
   {#if lab.canvas === 'network'}<NetworkView />{:else}<Canvas {onOpenShell} {onMenu} {onAddNode} />{/if}
@@ -50,7 +50,7 @@
     overflow: hidden;
     outline: none;
   }
-  /* The folded incident stays for long, so it must not cover anything. */
+  /* A collapsed incident can stay for a long time, so it must not cover anything. */
   main:has(.notices:not(.below) :global([data-region='incident'])) {
     padding-top: 32px;
     background: var(--sunken);

@@ -1,6 +1,9 @@
 import * as v from 'valibot';
 
-/** Reads what the page has stored for a lab. Null for anything that cannot be read. */
+/**
+ * Reads one value (`part`) that the page has stored in the browser for a lab. Returns null if it is missing, unreadable
+ * or does not match the schema.
+ */
 export function readStored<T>(
   storage: Storage,
   lab: string,
@@ -18,7 +21,10 @@ export function readStored<T>(
   }
 }
 
-/** Stores a value. It is no error if the storage is full or not allowed, because only a convenience is lost. */
+/**
+ * Stores a value for a lab in the browser. A full or forbidden storage is ignored, because these values are only
+ * conveniences.
+ */
 export function keepStored(storage: Storage, lab: string, part: string, value: unknown): void {
   try {
     storage.setItem(`quorate.lab.${lab}.${part}`, JSON.stringify(value));
@@ -27,7 +33,7 @@ export function keepStored(storage: Storage, lab: string, part: string, value: u
   }
 }
 
-/** Removes a value of a lab that is gone, so that a new one with its name does not inherit it. */
+/** Removes a stored value of a destroyed lab, so that a new lab with the same name does not inherit it. */
 export function forgetStored(storage: Storage, lab: string, part: string): void {
   try {
     storage.removeItem(`quorate.lab.${lab}.${part}`);
@@ -36,11 +42,14 @@ export function forgetStored(storage: Storage, lab: string, part: string): void 
   }
 }
 
+/** The stored positions of the cards that the user has moved on the canvas. */
 export const placesSchema = v.record(v.string(), v.object({ x: v.number(), y: v.number() }));
+/** The stored choice of canvas layers. */
 export const layersSchema = v.record(v.picklist(['replication', 'management', 'tunnels', 'logical']), v.boolean());
+/** The stored sizes of the lab screen's panels. */
 export const sizesSchema = v.object({
   side: v.nullable(v.number()),
-  /** Missing in older data. */
+  /** The width of the walkthrough pane. Data stored by older versions lacks it. */
   steps: v.optional(v.nullable(v.number()), null),
   dock: v.nullable(v.number()),
   dockShown: v.boolean(),

@@ -6,6 +6,7 @@
   import { networkWords } from './network/words.ts';
   import { labWords } from './words.ts';
 
+  // The tabs in the top bar that switch between a lab's Cluster view, Network view and results.
   const shell = getShell();
   const lab = getLab();
   const words = networkWords.views;

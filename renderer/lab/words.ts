@@ -17,8 +17,8 @@ import { testWords } from './words/test.ts';
 import { uploadWords } from './words/upload.ts';
 
 /**
- * `0.3 s ago`. Empty for null, and below 0.2 s, which counts as the present. Both times in milliseconds by the same
- * clock.
+ * Formats the age of a timestamp, e.g. `0.3 s ago`. Returns an empty string for null and for ages below 0.2 s, which
+ * count as the present. Both times are in milliseconds by the same clock.
  */
 export function age(at: number | null, now: number): string {
   return at === null || now - at < 200 ? '' : ago(now - at);

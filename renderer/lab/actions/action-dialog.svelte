@@ -23,6 +23,11 @@
   import type { RequestedAction, ActionTasks } from './action-tasks.svelte.ts';
   import { Caution } from './caution.svelte.ts';
 
+  /**
+   * The dialog that starts one of the recipe's actions. It has the node and parameter fields, the forecast of a
+   * promotion, and warnings about data loss or a split brain. A risky action cannot be submitted with Enter, and the
+   * focus starts on Cancel.
+   */
   interface Props {
     asked: RequestedAction;
     tasks: ActionTasks;
@@ -48,12 +53,12 @@
   let error = $state.raw<WireError | null>(null);
   let busy = $state(false);
   let form = $state<HTMLFormElement | null>(null);
-  let safe = $state<HTMLButtonElement | null>(null);
+  let cancelButton = $state<HTMLButtonElement | null>(null);
 
-  const wrong = $derived(fieldAmong(error, ['node', ...action.parameters.map(({ key }) => key)]));
+  const invalidField = $derived(fieldAmong(error, ['node', ...action.parameters.map(({ key }) => key)]));
   const errorText = $derived(error === null ? '' : inTitles(error.message, titlesOf(action.parameters)));
-  const errorAt = (key: string) => (wrong === key ? errorText : undefined);
-  const fixAt = (key: string) => (wrong === key ? error?.fix : undefined);
+  const getFieldError = (key: string) => (invalidField === key ? errorText : undefined);
+  const getFieldFix = (key: string) => (invalidField === key ? error?.fix : undefined);
   const isForAll = $derived(action.forAll !== undefined && node === '');
   const isForced = $derived(String(values['force']) === 'true');
   const forecast = $derived.by(() => {
@@ -61,11 +66,16 @@
     if (promotes === undefined || live === null) return null;
     return promotionForecast(live.databases, { node, promotes, settings: values, far: beyondCut(live, node) });
   });
-  const ofRecipe = $derived(lab.recipe?.actions ?? []);
-  const second = $derived(lab.live && secondPrimaryBy(lab.live, { do: 'action', action: action.id, node }, ofRecipe));
-  const split = $derived(forecast?.split ?? second?.caution ?? null);
-  const isRisky = $derived(split !== null || action.splits === true);
-  /** Force only changes something if the node is compared with another. */
+  const recipeActions = $derived(lab.recipe?.actions ?? []);
+  const secondPrimary = $derived(
+    lab.live && secondPrimaryBy(lab.live, { do: 'action', action: action.id, node }, recipeActions),
+  );
+  const splitWarning = $derived(forecast?.split ?? secondPrimary?.caution ?? null);
+  const isRisky = $derived(splitWarning !== null || action.splits === true);
+  /**
+   * The parameters to show. For all nodes at once, only `force` applies. In a promotion, `force` is hidden unless it
+   * matters (the node is compared with another), is set, or was preset.
+   */
   const parameters = $derived(
     action.parameters.flatMap((one) => {
       if (isForAll && one.key !== 'force') return [];
@@ -75,13 +85,23 @@
       return isForced ? [one] : [];
     }),
   );
-  /** The forecast has the losses of a promotion whose steps Quorate knows. */
-  const usualLoss = $derived(forecast !== null && action.promotes?.ends.length !== 0 ? undefined : action.loses);
-  /** A refusal has counted the writes of its own node. */
-  const loses = $derived(isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : usualLoss);
+  /**
+   * The action's general warning about data loss. It is omitted if the forecast already lists the losses, as it does
+   * for a promotion whose steps Quorate knows.
+   */
+  const generalLossWarning = $derived(
+    forecast !== null && action.promotes?.ends.length !== 0 ? undefined : action.loses,
+  );
+  /**
+   * The data loss warning. When a refused action is forced on the same node, the refusal is shown, because it has the
+   * count of that node's lost writes.
+   */
+  const lossWarning = $derived(
+    isForced && asked.refusal !== '' && node === (asked.node ?? node) ? asked.refusal : generalLossWarning,
+  );
   const caution = new Caution(lab, action);
   $effect(() => caution.follow(isForAll ? null : node, filledIn(values, action.parameters)));
-  const asksNothing = $derived(action.parameters.length === 0 && action.on === 'lab');
+  const hasNoFields = $derived(action.parameters.length === 0 && action.on === 'lab');
 
   async function start(): Promise<void> {
     busy = true;
@@ -99,19 +119,19 @@
     busy = false;
   }
 
-  const plainGo = $derived(isForAll ? actionTitle(action, words.allNodes) : menuTitle(action, node));
-  const go = $derived(isForced ? words.forced(plainGo) : plainGo);
+  const unforcedSubmitLabel = $derived(isForAll ? actionTitle(action, words.allNodes) : menuTitle(action, node));
+  const submitLabel = $derived(isForced ? words.forced(unforcedSubmitLabel) : unforcedSubmitLabel);
 
-  function answer(chosen: 'yes' | 'no' | 'instead'): void {
+  function handleChoice(chosen: 'yes' | 'no' | 'instead'): void {
     if (chosen === 'yes') return void start();
-    const instead = chosen === 'instead' ? second?.safe : null;
+    const instead = chosen === 'instead' ? secondPrimary?.safe : null;
     tasks.close();
     if (instead != null) void new Remedies(shell).apply(lab.name, instead);
   }
 
   function set(key: string, value: string | number | boolean): void {
     values[key] = value;
-    if (wrong === key) error = null;
+    if (invalidField === key) error = null;
   }
 </script>
 
@@ -119,11 +139,11 @@
   open
   title={actionTitle(action, isForAll ? words.allNodes : asked.node === null ? null : node, ' · ')}
   lead={forecast?.lead ?? action.help}
-  width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : second === null ? 520 : 640}
+  width={action.parameters.some((one) => one.type === 'text' && one.lines) ? 640 : secondPrimary === null ? 520 : 640}
   onClose={() => tasks.close()}
   focus={() =>
-    isRisky || (asksNothing && action.loses !== undefined)
-      ? safe
+    isRisky || (hasNoFields && action.loses !== undefined)
+      ? cancelButton
       : (form?.querySelector<HTMLElement>('input, select, textarea') ?? null)}
 >
   <form
@@ -135,14 +155,14 @@
       if (!busy && !isRisky) void start();
     }}
   >
-    {#if split !== null}<Notice kind="danger" title={words.split} text={split} />{/if}
+    {#if splitWarning !== null}<Notice kind="danger" title={words.split} text={splitWarning} />{/if}
     {#if forecast !== null}<Forecast {forecast} also={action.promotes?.also} />{/if}
     {#if action.on === 'node'}
       <Field
         title={words.node}
         help={(isForAll ? action.forAll : action.whichNode) ?? ''}
-        error={errorAt('node')}
-        fix={fixAt('node')}
+        error={getFieldError('node')}
+        fix={getFieldFix('node')}
       >
         {#snippet control({ id, describedBy, invalid })}
           <select {id} class="all" bind:value={node} aria-describedby={describedBy} aria-invalid={invalid}>
@@ -156,32 +176,41 @@
       <ParameterField
         {parameter}
         value={values[parameter.key]}
-        error={errorAt(parameter.key)}
-        fix={fixAt(parameter.key)}
-        suggestion={wrong === parameter.key ? error?.suggestion : undefined}
+        error={getFieldError(parameter.key)}
+        fix={getFieldFix(parameter.key)}
+        suggestion={invalidField === parameter.key ? error?.suggestion : undefined}
         onValue={(value) => set(parameter.key, value)}
       />
     {/each}
     {#if caution.text !== null}<Notice kind="warn" title={words.caution} text={caution.text} />{/if}
-    {#if loses !== undefined}<Notice kind={isForced ? 'danger' : 'warn'} title={words.loses} text={loses} />{/if}
-    {#if error !== null && wrong === null}
+    {#if lossWarning !== undefined}<Notice
+        kind={isForced ? 'danger' : 'warn'}
+        title={words.loses}
+        text={lossWarning}
+      />{/if}
+    {#if error !== null && invalidField === null}
       <Notice kind="danger" urgent title={words.notStarted} text="{errorText} {error.fix ?? ''}" />
     {/if}
   </form>
   {#snippet actions()}
     {#if isRisky}
       <RiskyButtons
-        bind:cancel={safe}
-        go={split === null ? go : words.anyway(go)}
+        bind:cancel={cancelButton}
+        go={splitWarning === null ? submitLabel : words.anyway(submitLabel)}
         keep={words.cancel}
-        instead={second?.safe == null ? null : remedyTitle(second.safe, ofRecipe)}
+        instead={secondPrimary?.safe == null ? null : remedyTitle(secondPrimary.safe, recipeActions)}
         {busy}
-        onAnswer={answer}
+        onAnswer={handleChoice}
       />
     {:else}
-      <Button bind:element={safe} onclick={() => tasks.close()}>{words.cancel}</Button>
-      <Button kind={loses === undefined && !isForced ? 'primary' : 'danger-primary'} type="submit" form="action" {busy}>
-        {go}
+      <Button bind:element={cancelButton} onclick={() => tasks.close()}>{words.cancel}</Button>
+      <Button
+        kind={lossWarning === undefined && !isForced ? 'primary' : 'danger-primary'}
+        type="submit"
+        form="action"
+        {busy}
+      >
+        {submitLabel}
       </Button>
     {/if}
   {/snippet}

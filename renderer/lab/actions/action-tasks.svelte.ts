@@ -19,15 +19,18 @@ const words = labWords.actions;
 export interface RequestedAction {
   readonly action: ActionInfo;
   readonly node: string | null;
-  /** Values to begin with instead of the defaults. */
+  /** Initial values that override the parameters' defaults. */
   readonly settings: Readonly<Record<string, Setting>>;
-  /** Why it was refused without Force. Empty if it was not tried. */
+  /** Why the backend refused the action without Force. Empty if it has not been tried. */
   readonly refusal: string;
 }
 
-/** The recipe's actions, for the menus of the lab and of nodes, and for the palette. */
+/**
+ * Offers the recipe's actions in the lab's menu, the nodes' menus and the command palette, and holds the state of the
+ * action dialog.
+ */
 export class ActionTasks {
-  #asked = $state.raw<RequestedAction | null>(null);
+  #requested = $state.raw<RequestedAction | null>(null);
   readonly #possible: PossibleActions;
 
   constructor(
@@ -39,13 +42,13 @@ export class ActionTasks {
 
   /** The action whose dialog is open. */
   get asked(): RequestedAction | null {
-    return this.#asked;
+    return this.#requested;
   }
 
-  /** Keeps the menus up to date. For an effect. */
+  /** Keeps the menus' list of possible actions up to date. Call it in an `$effect`. */
   readonly watch = (): (() => void) | undefined => this.#possible.watch();
 
-  /** Whether there is a menu for this node. */
+  /** Whether this node has a menu of actions. */
   has(node: string): boolean {
     return this.#isMember(node) && this.#actions.some((action) => action.on === 'node');
   }
@@ -54,24 +57,24 @@ export class ActionTasks {
     return actionsWith(this.lab.recipe?.actions ?? [], this.lab.live?.request.settings ?? {});
   }
 
-  /** Actions need a member of the cluster. A load balancer is none. */
+  /** Whether a node is a cluster member, which actions require. An auxiliary node such as a load balancer is not. */
   #isMember(node: string): boolean {
     return this.lab.live?.nodes.find(({ name }) => name === node)?.auxiliary === undefined;
   }
 
-  /** Opens the dialog of an action. It changes the present, so the present is shown. */
+  /** Opens an action's dialog. Actions apply to the present, so the screen returns to the live view. */
   ask(action: ActionInfo, node: string | null, settings: RequestedAction['settings'] = {}, refusal = ''): void {
     this.lab.past.live();
-    this.#asked = { action, node: action.on === 'node' ? node : null, settings, refusal };
+    this.#requested = { action, node: action.on === 'node' ? node : null, settings, refusal };
   }
 
   close(): void {
-    this.#asked = null;
+    this.#requested = null;
   }
 
   /**
    * Starts an action. Its steps are shown next to the canvas.
-   * @throws LabError as `lab.action` does, shown by the dialog at the field
+   * @throws LabError from `lab.action`; the dialog shows it at the field concerned
    */
   async start(action: ActionInfo, node: string | null, settings: Readonly<Record<string, Setting>>): Promise<void> {
     const { name, client } = this.lab;
@@ -82,28 +85,31 @@ export class ActionTasks {
       ...(Object.keys(settings).length === 0 ? {} : { settings }),
     });
     this.shell.follow(name, runId, node === null && action.forAll !== undefined ? 'experiment' : 'action');
-    this.#asked = null;
+    this.#requested = null;
   }
 
-  /** Title of the menu for a node, and what to say above its lines. */
+  /** Returns the header of a node's action menu: its title, and a note if no action is possible. */
   head(node: string): MenuHead {
     const title = words.actionsFor(node);
     if (this.lab.live?.runId !== null) return { title, lines: [words.busyNow] };
     return { title, lines: this.items(node).length === 0 ? [words.noneNow] : [] };
   }
 
-  /** What can be done now with a node. The palette has all actions. */
+  /** Returns the menu entries for the actions that are possible on a node at present. */
   items(node: string): readonly MenuEntry[] {
-    return this.#lines(node);
+    return this.#buildMenuEntries(node);
   }
 
-  /** One line for the lab's menu, with what can be done now with the whole lab. Empty if there is nothing. */
+  /**
+   * Returns the submenu for the lab's menu with the lab-wide actions that are possible at present, or nothing if there
+   * are none.
+   */
   labItems(): readonly MenuEntry[] {
-    const items = this.#lines(null);
+    const items = this.#buildMenuEntries(null);
     return items.length === 0 ? [] : [{ id: 'actions', title: words.item, icon: ListChecks, items }];
   }
 
-  #offered(node: string | null): readonly ActionInfo[] {
+  #listPossibleActions(node: string | null): readonly ActionInfo[] {
     if (this.lab.live?.runId !== null) return [];
     const on = node === null ? 'lab' : 'node';
     const isForAll = ({ forAll }: ActionInfo) => node === null && forAll !== undefined;
@@ -112,20 +118,23 @@ export class ActionTasks {
     );
   }
 
-  #lines(node: string | null): readonly MenuEntry[] {
-    const line = (action: ActionInfo): MenuItem => ({
+  #buildMenuEntries(node: string | null): readonly MenuEntry[] {
+    const toMenuItem = (action: ActionInfo): MenuItem => ({
       id: `action ${action.id}`,
       title: words.asks(
         node === null && action.on === 'node' ? actionTitle(action, words.allNodes) : menuTitle(action, node),
       ),
       run: () => this.ask(action, node),
     });
-    return groupsOf(this.#offered(node)).flatMap(({ title, actions, folded }): readonly MenuEntry[] =>
-      folded ? [{ id: `group ${title}`, title, items: actions.map(line) }] : actions.map(line),
+    return groupsOf(this.#listPossibleActions(node)).flatMap(({ title, actions, folded }): readonly MenuEntry[] =>
+      folded ? [{ id: `group ${title}`, title, items: actions.map(toMenuItem) }] : actions.map(toMenuItem),
     );
   }
 
-  /** For the palette: the actions of the lab, then those of each node, also those that are not possible now. */
+  /**
+   * Returns the command palette's entries: the lab-wide actions, then those of each node, including those that are not
+   * possible at present.
+   */
   actions(): readonly Action[] {
     const view = this.lab.live;
     if (view === null) return [];
@@ -134,16 +143,16 @@ export class ActionTasks {
       id: `action:${action.id}:${node ?? ''}`,
       title: node === null ? words.palette(action.title, view.name) : words.asks(actionTitle(action, node)),
       group: node ?? action.group,
-      // The programs that it runs, e.g. `pg_rewind`.
+      // Also match the programs that the help text names, e.g. `pg_rewind`.
       also: (action.help.match(/`[^`]+`/g) ?? []).join(' '),
       ...unavailable,
       run: () => this.ask(action, node),
     });
     const members = view.nodes.filter(({ auxiliary }) => auxiliary === undefined);
-    const of = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);
+    const listByScope = (on: ActionInfo['on']) => this.#actions.filter((action) => action.on === on);
     return [
-      ...of('lab').map((action) => entry(action, null)),
-      ...members.flatMap(({ name }) => of('node').map((action) => entry(action, name))),
+      ...listByScope('lab').map((action) => entry(action, null)),
+      ...members.flatMap(({ name }) => listByScope('node').map((action) => entry(action, name))),
     ];
   }
 }

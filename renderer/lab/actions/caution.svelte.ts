@@ -2,9 +2,9 @@ import type { ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Setting } from '../../../shared/model/request.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 
-/** The warning of an action for what its dialog has now. */
+/** Fetches the warning that the action dialog shows for its current node and settings. */
 export class Caution {
-  /** Null if there is none, or not yet. */
+  /** The warning, or null if there is none or it has not arrived yet. */
   text = $state<string | null>(null);
 
   constructor(
@@ -12,17 +12,20 @@ export class Caution {
     private readonly action: Pick<ActionInfo, 'id' | 'warns'>,
   ) {}
 
-  /** For an effect. @param node null if no single one is chosen */
+  /**
+   * Requests the warning, and returns a function that aborts the request. Call it in an `$effect`.
+   * @param node null unless a single node is chosen
+   */
   follow(node: string | null, settings: Readonly<Record<string, Setting>>): () => void {
     const { client, name: lab } = this.lab;
-    const stop = new AbortController();
+    const aborter = new AbortController();
     this.text = null;
     if (this.action.warns === true && node !== null)
-      client.call('action.caution', { lab, action: this.action.id, node, settings }, stop.signal).then(
-        ({ caution }) => (this.text = stop.signal.aborted ? this.text : caution),
-        // Starting the action gives the same refusal, at its field.
+      client.call('action.caution', { lab, action: this.action.id, node, settings }, aborter.signal).then(
+        ({ caution }) => (this.text = aborter.signal.aborted ? this.text : caution),
+        // Ignore a refusal: starting the action returns the same error, which the dialog shows at its field.
         () => undefined,
       );
-    return () => stop.abort();
+    return () => aborter.abort();
   }
 }

@@ -1,7 +1,7 @@
 import { isFor, type ActionInfo } from '../../../shared/model/recipe.ts';
 import type { Parameter, Setting } from '../../../shared/model/request.ts';
 
-/** The actions of a lab with these settings. */
+/** Returns the recipe's actions that apply to a lab with these settings. */
 export function actionsWith(
   actions: readonly ActionInfo[],
   settings: Readonly<Record<string, Setting>>,
@@ -9,41 +9,46 @@ export function actionsWith(
   return actions.filter((action) => isFor(action, settings));
 }
 
-/** The values of a form: the defaults, apart from those of a remedy. These are text if they are from its command. */
+/**
+ * Returns the initial values of an action's form: the parameters' defaults, overridden by `settings` from a remedy.
+ * Settings parsed from a remedy's command are strings, so booleans are converted.
+ */
 export function valuesOf(
   parameters: readonly Parameter[],
   settings: Readonly<Record<string, Setting>>,
 ): Record<string, Setting> {
-  const valueOf = ({ key, type, default: usual }: Parameter): Setting => {
-    const value = settings[key] ?? usual;
+  const getValue = ({ key, type, default: defaultValue }: Parameter): Setting => {
+    const value = settings[key] ?? defaultValue;
     return type === 'boolean' ? String(value) === 'true' : value;
   };
-  return Object.fromEntries(parameters.map((one) => [one.key, valueOf(one)]));
+  return Object.fromEntries(parameters.map((one) => [one.key, getValue(one)]));
 }
 
-/** Actions of one group. A folded group is one line of a menu, which opens a menu of its own. */
+/** The actions of one group in a menu. A folded group is a single entry that opens a submenu. */
 export interface ActionGroup {
   readonly title: string;
   readonly actions: readonly ActionInfo[];
   readonly folded: boolean;
 }
 
-/** Lines that can be read at a glance. */
-const mostLines = 8;
+/** The number of menu entries that can be read at a glance. */
+const maxMenuEntries = 8;
 
 /**
- * Actions by group, in the order in which the recipe first names each group. If there are more than {@link mostLines},
- * the largest groups are folded, of equal ones the last.
+ * Groups actions for a menu, in the order in which the recipe first names each group. While the menu has more than
+ * {@link maxMenuEntries} entries, the largest group is folded into a submenu (the last one, on a tie).
  */
 export function groupsOf(actions: readonly ActionInfo[]): readonly ActionGroup[] {
   const titles = [...new Set(actions.map(({ group }) => group))];
   const groups = titles.map((title) => ({ title, actions: actions.filter(({ group }) => group === title) }));
   const folded = new Set<string>();
-  let lines = actions.length;
-  for (const { title, actions: own } of groups.toReversed().toSorted((a, b) => b.actions.length - a.actions.length)) {
-    if (lines <= mostLines || own.length === 1) break;
+  let entryCount = actions.length;
+  for (const { title, actions: groupActions } of groups
+    .toReversed()
+    .toSorted((a, b) => b.actions.length - a.actions.length)) {
+    if (entryCount <= maxMenuEntries || groupActions.length === 1) break;
     folded.add(title);
-    lines -= own.length - 1;
+    entryCount -= groupActions.length - 1;
   }
   return groups.map((group) => ({ ...group, folded: folded.has(group.title) }));
 }

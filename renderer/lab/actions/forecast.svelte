@@ -3,6 +3,7 @@
   import RichText from '../../parts/rich-text.svelte';
   import { labWords } from '../words.ts';
 
+  /** The predicted effects of a promotion, listed in the action dialog. */
   interface Props {
     forecast: PromotionForecast;
     /** What else the action does, in whole sentences. */

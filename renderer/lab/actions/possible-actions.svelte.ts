@@ -1,48 +1,54 @@
 import type { LabState } from '../lab-state.svelte.ts';
 
-/** Milliseconds. Events of one change come shortly after each other. */
-const pause = 200;
+/** The delay before querying after an event, because one change causes several events in quick succession. */
+const debounceMs = 200;
 
-/** Which actions can be started now. The backend knows this from their plans. */
+/**
+ * Tracks which of the recipe's actions can be started at present, so that menus offer only those. The backend works
+ * this out from the actions' plans.
+ */
 export class PossibleActions {
-  /** Ids by node. Those for the whole lab have an empty name. */
-  #known = $state.raw<Readonly<Record<string, readonly string[]>>>({});
-  // Values of their own, because there is a new view several times a second.
+  /** The ids of the possible actions, by node name. The key `''` holds the lab-wide actions. */
+  #actionIdsByNode = $state.raw<Readonly<Record<string, readonly string[]>>>({});
+  // Derived separately, so that `watch` does not rerun for each of the several views that arrive per second.
   readonly #canStart = $derived.by(() => this.lab.live?.runId === null && (this.lab.recipe?.actions ?? []).length > 0);
-  readonly #changes = $derived.by(() => this.lab.events.length);
+  readonly #eventCount = $derived.by(() => this.lab.events.length);
 
   constructor(private readonly lab: LabState) {}
 
-  /** True while this is not known: if such an action is started, the backend refuses it and says why. */
+  /**
+   * Whether an action is possible. Returns true while that is unknown: if an impossible action is started, the backend
+   * refuses it and says why.
+   */
   has(action: string, node: string | null): boolean {
-    return this.#known[node ?? '']?.includes(action) ?? true;
+    return this.#actionIdsByNode[node ?? '']?.includes(action) ?? true;
   }
 
-  /** Asks for the whole lab and the selected node, and again after each change. For an effect. */
+  /** Queries the actions of the lab and of the selected node, and again after each event. Call it in an `$effect`. */
   readonly watch = (): (() => void) | undefined => {
     const { node } = this.lab;
     if (!this.#canStart) return undefined;
-    const ended = new AbortController();
+    const aborter = new AbortController();
     const timer = setTimeout(
       () => {
-        void this.#ask(null, ended.signal);
-        if (node !== null) void this.#ask(node, ended.signal);
+        void this.#fetch(null, aborter.signal);
+        if (node !== null) void this.#fetch(node, aborter.signal);
       },
-      this.#changes === 0 ? 0 : pause,
+      this.#eventCount === 0 ? 0 : debounceMs,
     );
     return () => {
       clearTimeout(timer);
-      ended.abort();
+      aborter.abort();
     };
   };
 
-  async #ask(node: string | null, signal: AbortSignal): Promise<void> {
+  async #fetch(node: string | null, signal: AbortSignal): Promise<void> {
     const { client, name } = this.lab;
     const input = { lab: name, ...(node === null ? {} : { node }) };
-    // Without an answer this is not known any more, see `has`.
+    // If the call fails, drop the entry, so that `has` treats it as unknown.
     const ids = await client.call('lab.possibleActions', input).catch(() => null);
     if (signal.aborted) return;
-    const others = Object.entries(this.#known).filter(([key]) => key !== (node ?? ''));
-    this.#known = Object.fromEntries(ids === null ? others : [...others, [node ?? '', ids]]);
+    const others = Object.entries(this.#actionIdsByNode).filter(([key]) => key !== (node ?? ''));
+    this.#actionIdsByNode = Object.fromEntries(ids === null ? others : [...others, [node ?? '', ids]]);
   }
 }

@@ -13,28 +13,37 @@ import type { ActionTasks } from './action-tasks.svelte.ts';
 import type { Repair } from './repair.ts';
 import { Remedies } from '../../lib/remedies.ts';
 
-interface Parts {
+interface RepairDependencies {
   readonly tasks: NodeTasks;
   readonly actions: ActionTasks;
   typeInto(node: string, command: string): void;
 }
 
-/** What repairs the lab of a screen, and the questions and dialogs of remedies. */
+/**
+ * Turns the open lab's remedies into repairs that buttons and menus can run, and opens the confirmations and dialogs
+ * that remedies need.
+ */
 export class RepairTasks {
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly parts: Parts,
+    private readonly parts: RepairDependencies,
   ) {}
 
-  /** The one that loses least first. None while a run or a snapshot changes the lab. Reactive. */
+  /**
+   * All repairs for the lab, ordered from least to most data loss. Empty while a run or a snapshot is changing the lab.
+   * Reactive.
+   */
   get all(): readonly Repair[] {
     const { live, recipe, name } = this.lab;
     if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
     return repairsOf(live, recipe?.actions ?? []).map((remedy) => this.of(remedy));
   }
 
-  /** What the incident card offers: the same, or for a lab that is only too small, another node. Reactive. */
+  /**
+   * Returns the repairs that the incident card offers: those for the headline (for a lab that is merely too small,
+   * adding a node), then the promotions on the far side of a network cut. Reactive.
+   */
   offered(verdict: Verdict): readonly Repair[] {
     const { live, recipe, name } = this.lab;
     if (live === null || live.runId !== null || this.shell.stores.savingOf(name) !== undefined) return [];
@@ -42,18 +51,19 @@ export class RepairTasks {
     if (verdict.mark === 'ok') return this.all;
     const repairs = stripRepairs(live, verdict, recipe).map((remedy) => this.of(remedy));
     const promotions = repairs.length === 0 ? [] : promotionsBeyondCut(live, recipe?.actions ?? []);
-    const isFurther = ({ id, cost }: Repair) => cost !== null && !repairs.some((one) => one.id === id);
-    return [...repairs, ...promotions.map((remedy) => this.of(remedy)).filter(isFurther)];
+    const isAdditional = ({ id, cost }: Repair) => cost !== null && !repairs.some((one) => one.id === id);
+    return [...repairs, ...promotions.map((remedy) => this.of(remedy)).filter(isAdditional)];
   }
 
   /**
-   * What brings back an old primary that is away. Null for any other node, and while the lab is being changed.
-   * Reactive.
+   * Returns the repair that brings back a former primary that is down. Null for any other node, and while the lab is
+   * being changed. Reactive.
    */
   bringBack(node: string): Repair | null {
     return this.all.find(({ remedy }) => remedy.do === 'action' && remedy.node === node && 'backAs' in remedy) ?? null;
   }
 
+  /** Wraps a remedy with its title, its cost and the function that applies it. */
   of(remedy: Remedy): Repair {
     const { name, recipe, live } = this.lab;
     return {
@@ -68,30 +78,34 @@ export class RepairTasks {
     };
   }
 
-  /** Applies the remedies that were chosen on any screen. For an effect. */
+  /**
+   * Takes over the remedy that the user chose for this lab on any screen, and starts it or opens its dialog. Call it in
+   * an `$effect`.
+   */
   readonly watch = (): void => {
     if (this.lab.live === null || this.lab.recipe === undefined) return;
-    const wanted = this.shell.remedyHandover.take(this.lab.name);
-    if (wanted !== null) untrack(() => void this.#ask(wanted));
+    const requested = this.shell.remedyHandover.take(this.lab.name);
+    if (requested !== null) untrack(() => void this.#startRemedy(requested));
   };
 
-  async #ask({ remedy, refusal }: WantedRemedy): Promise<void> {
+  async #startRemedy({ remedy, refusal }: WantedRemedy): Promise<void> {
     const { tasks, actions } = this.parts;
     if (remedy.do === 'action') {
       const action = this.lab.recipe?.actions.find(({ id }) => id === remedy.action);
       if (action === undefined) return;
       if (runsAtOnce(remedy, [action])) await this.shell.attempt(actions.start(action, remedy.node ?? null, {}));
       else actions.ask(action, remedy.node ?? null, remedy.settings, refusal);
-    } else if (remedy.do === 'type') this.#type(remedy.command, remedy.node);
+    } else if (remedy.do === 'type') this.#typeCommand(remedy.command, remedy.node);
     else if (remedy.do === 'add-member') await tasks.askToAddMember();
     else if (remedy.do === 'remove-member') await tasks.removeMember(remedy.node, remedy.force);
     else if (remedy.do === 'replace-member') await tasks.replaceMember(remedy.node, remedy.force);
     else if ('nodes' in remedy) for (const node of remedy.nodes) await tasks.act(node, remedy.do);
   }
 
-  #type(command: string, on: string | undefined): void {
+  /** Types a command into the given node's shell, or else into that of a responsive member. */
+  #typeCommand(command: string, targetNode: string | undefined): void {
     const members = this.lab.live?.nodes.filter((one) => one.auxiliary === undefined && one.outside !== true) ?? [];
-    const node = on ?? members.find(({ answers, cut }) => answers.answers && !cut)?.name ?? members[0]?.name;
+    const node = targetNode ?? members.find(({ answers, cut }) => answers.answers && !cut)?.name ?? members[0]?.name;
     if (node !== undefined) this.parts.typeInto(node, command);
   }
 }

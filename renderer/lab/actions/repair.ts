@@ -1,11 +1,14 @@
 import type { Remedy } from '../../../shared/verdict/remedy.ts';
 
-/** A remedy as a button or a line of a menu. */
+/** A remedy for the open lab, prepared for use as a button or a menu item. */
 export interface Repair {
   readonly id: string;
   readonly title: string;
   readonly remedy: Remedy;
-  /** What it can lose or split in this lab. Null if it is safe: only then can it be a primary button. */
+  /**
+   * A warning about the data loss or split brain that the remedy can cause in this lab. Null if it is safe, and only
+   * then may it be a primary button.
+   */
   readonly cost: string | null;
   run(): Promise<void>;
 }

@@ -1,8 +1,8 @@
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**
- * What an action found out, e.g. why an address is on its node. Null for an action that only changes something, and
- * until it is done.
+ * Returns the finding of a diagnostic action, e.g. why an address is on its node. Null until the run is done, and for
+ * an action that only changes something.
  */
 export function resultOf({ kind, state, steps }: RunView): string | null {
   if (kind !== 'action' || state !== 'done') return null;

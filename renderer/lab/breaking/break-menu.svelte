@@ -12,6 +12,10 @@
   import BreakNodes from './break-nodes.svelte';
   import type { BreakRow, BreakState } from './break-state.svelte.ts';
 
+  /**
+   * The Break menu in the top bar. It lists the faults that can be injected into one node and its links, each with a
+   * forecast, and explains the highlighted fault at the bottom.
+   */
   interface Props {
     breaks: BreakState;
   }
@@ -19,29 +23,31 @@
 
   const words = labWords.break;
   const id = $props.id();
-  let pointed = $state<string | null>(null);
+  let highlightedId = $state<string | null>(null);
   const rows = $derived(breaks.isOpen ? breaks.rows : { node: [], links: [] });
-  const all = $derived([...rows.node, ...rows.links]);
-  const explained = $derived(all.find((row) => row.id === pointed) ?? all[0]);
+  const allRows = $derived([...rows.node, ...rows.links]);
+  const explainedRow = $derived(allRows.find((row) => row.id === highlightedId) ?? allRows[0]);
 
-  /** What had the keyboard, e.g. the node on which B was pressed. */
-  let cameFrom: Element | null = null;
+  /** The element that had the focus before the menu opened, e.g. the node on which B was pressed. */
+  let previouslyFocused: Element | null = null;
 
   function onCloseAutoFocus(event: Event): void {
-    const place = cameFrom;
-    cameFrom = null;
-    if (!(place instanceof HTMLElement && place.matches('[data-node]') && place.isConnected)) return;
+    const element = previouslyFocused;
+    previouslyFocused = null;
+    if (!(element instanceof HTMLElement && element.matches('[data-node]') && element.isConnected)) return;
     event.preventDefault();
-    place.focus();
+    element.focus();
   }
 
   function onkeydowncapture(event: KeyboardEvent): void {
-    const way = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    const direction = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
     const opensMenu = event.target instanceof Element && event.target.hasAttribute('aria-haspopup');
-    // One letter opens this menu, so the user may be typing a text that was meant for a terminal.
+    // A single letter opens this menu, so the user may be typing text meant for a terminal. Any further letter
+    // therefore closes the menu. The left and right arrows choose another node.
     if (isLetter(event) || event.key === ' ') breaks.close();
-    else if (way === undefined || opensMenu) return;
-    else breaks.choose(breaks.nodes.at((breaks.nodes.indexOf(breaks.node ?? '') + way) % breaks.nodes.length) ?? '');
+    else if (direction === undefined || opensMenu) return;
+    else
+      breaks.choose(breaks.nodes.at((breaks.nodes.indexOf(breaks.node ?? '') + direction) % breaks.nodes.length) ?? '');
     event.preventDefault();
     event.stopPropagation();
   }
@@ -69,7 +75,7 @@
         {@const shared = {
           class: 'menu-item',
           'aria-describedby': `${id}-details`,
-          onfocus: () => (pointed = row.id),
+          onfocus: () => (highlightedId = row.id),
         }}
         {#if 'items' in row}
           <DropdownMenu.Sub>
@@ -100,7 +106,7 @@
       collisionPadding={8}
       preventScroll={false}
       {onkeydowncapture}
-      onOpenAutoFocus={() => (cameFrom ??= document.activeElement)}
+      onOpenAutoFocus={() => (previouslyFocused ??= document.activeElement)}
       {onCloseAutoFocus}
       aria-label={labWords.node.breakName(breaks.node ?? '')}
     >
@@ -108,7 +114,7 @@
       {@render group(words.node, rows.node, true)}
       {@render group(words.links, rows.links, rows.node.length === 0)}
       <p class="details" id="{id}-details" aria-hidden="true">
-        <Unbroken text={(explained?.details() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
+        <Unbroken text={(explainedRow?.details() ?? []).map((sentence) => `${sentence}.`).join(' ')} />
       </p>
     </DropdownMenu.Content>
   </DropdownMenu.Portal>
@@ -160,7 +166,7 @@
     font-size: 12px;
   }
   .details {
-    /* Four lines, so that the menu keeps its size while the pointer moves. */
+    /* Reserve four lines, so that the menu keeps its size while the pointer moves. */
     min-height: 97px;
     margin: 8px -6px 0;
     padding: 12px 16px;

@@ -8,6 +8,10 @@
   import type { BreakState } from './break-state.svelte.ts';
   import { leaderNote } from './expect.ts';
 
+  /**
+   * The node selector at the top of the Break menu: a row of buttons, or a submenu if the names do not fit. The left
+   * and right arrow keys also change the node.
+   */
   interface Props {
     breaks: BreakState;
   }
@@ -15,14 +19,14 @@
 
   const lab = getLab();
   const words = labWords.break;
-  /** Letters of the names that fit side by side. */
-  const room = 30;
-  const noteOf = (node: string) => (lab.live === null ? null : leaderNote(lab.live, node));
-  const nameOf = (node: string) => [node, noteOf(node) ?? []].flat().join(', ');
+  /** The total number of characters of node names that fit side by side. */
+  const maxInlineChars = 30;
+  const findLeaderNote = (node: string) => (lab.live === null ? null : leaderNote(lab.live, node));
+  const getLabel = (node: string) => [node, findLeaderNote(node) ?? []].flat().join(', ');
   let isListOpen = $state(false);
   let trigger = $state<HTMLElement | null>(null);
 
-  /** The list can cover the faults. */
+  /** Closes the submenu after a choice, because it can cover the faults. */
   function closeList(): void {
     isListOpen = false;
     trigger?.focus();
@@ -30,19 +34,18 @@
 </script>
 
 {#snippet content(node: string)}
-  {#if noteOf(node) !== null}<Glyph kind="leader" size={14} />{/if}{node}
+  {#if findLeaderNote(node) !== null}<Glyph kind="leader" size={14} />{/if}{node}
 {/snippet}
 
-<!-- The node that the Break menu is about. The keys left and right also choose it. -->
-{#if breaks.nodes.join('').length <= room}
+{#if breaks.nodes.join('').length <= maxInlineChars}
   <div class="nodes" role="group" aria-label={words.node}>
     {#each breaks.nodes as node (node)}
       <button
         role="menuitemradio"
         tabindex="-1"
         aria-checked={node === breaks.node}
-        aria-label={nameOf(node)}
-        title={nameOf(node)}
+        aria-label={getLabel(node)}
+        title={getLabel(node)}
         onclick={() => breaks.choose(node)}
       >
         {@render content(node)}
@@ -54,7 +57,7 @@
     <DropdownMenu.SubTrigger
       bind:ref={trigger}
       class="menu-button plain"
-      aria-label={words.otherNode(nameOf(breaks.node ?? ''))}
+      aria-label={words.otherNode(getLabel(breaks.node ?? ''))}
     >
       {@render content(breaks.node ?? '')}<Icon icon={ChevronRight} size={14} />
     </DropdownMenu.SubTrigger>
@@ -67,10 +70,10 @@
               value={node}
               closeOnSelect={false}
               onSelect={closeList}
-              aria-label={nameOf(node)}
+              aria-label={getLabel(node)}
             >
               <span class:chosen={node === breaks.node}>{node}</span><span class="dim t12 note">
-                {noteOf(node) ?? ''}
+                {findLeaderNote(node) ?? ''}
               </span>
             </DropdownMenu.RadioItem>
           {/each}

@@ -26,9 +26,10 @@ import type { DiskTasks, DiskWay } from './disk-tasks.svelte.ts';
 
 const words = labWords.break;
 
-type Way = (typeof breaking)[number] | 'process';
+/** A fault of a whole node, or `process`, which kills only its server. */
+type NodeFaultKind = (typeof breaking)[number] | 'process';
 
-const icons: Readonly<Record<Way, LucideIcon>> = {
+const icons: Readonly<Record<NodeFaultKind, LucideIcon>> = {
   kill: OctagonX,
   stop: Square,
   pause: Pause,
@@ -36,18 +37,21 @@ const icons: Readonly<Record<Way, LucideIcon>> = {
   process: ServerOff,
 };
 
-/** A fault in the Break menu. It runs, or it opens a menu of other nodes. */
+/** A row of the Break menu. It either injects a fault (`run`) or opens a submenu (`items`). */
 export type BreakRow = {
   readonly id: string;
   readonly title: string;
   readonly icon: LucideIcon;
-  /** Without a mark, it says what can be chosen in the next step. */
+  /** The forecast for the fault. Without a mark, the text lists what can be chosen in the next step instead. */
   readonly outlook: Pick<Outlook, 'text'> & Partial<Outlook>;
-  /** What it does and what follows, in sentences without a full stop. */
+  /** Returns what the fault does and its consequences, as sentences without a full stop. */
   details(): readonly string[];
 } & ({ run(): void } | { readonly items: readonly MenuItem[] });
 
-/** The Break menu: all faults of one node and of its links. Each one asks for confirmation. */
+/**
+ * The state of the Break menu: the chosen node, and the rows for all faults of that node, its disk and its links. Each
+ * fault asks for confirmation.
+ */
 export class BreakState {
   #isOpen = $state(false);
   #chosen = $state<string | null>(null);
@@ -66,7 +70,7 @@ export class BreakState {
 
   /** The nodes that can be broken now. */
   get nodes(): readonly string[] {
-    return this.lab.live?.nodes.filter((node) => this.#ways(node).length > 0).map(({ name }) => name) ?? [];
+    return this.lab.live?.nodes.filter((node) => this.#listNodeFaults(node).length > 0).map(({ name }) => name) ?? [];
   }
 
   /** The node whose faults are shown. Null if none can be broken. */
@@ -79,13 +83,16 @@ export class BreakState {
     return this.nodes.includes(node);
   }
 
-  /** Without a node, it begins with the selected one, or else with a leader. */
+  /**
+   * Opens the menu. Without `node`, it starts at the selected node, or else at the leader of the recipe's main
+   * database.
+   */
   readonly open = (node?: string): void => {
     const { live, past, recipe } = this.lab;
-    const main = live?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
+    const mainDatabaseIndex = live?.databases.findIndex(({ id }) => id === recipe?.drills?.database) ?? -1;
     const leaders = live === null ? [] : leadersOf(live);
     past.live();
-    this.#chosen = node ?? this.lab.node ?? leaders[Math.max(0, main)]?.node ?? null;
+    this.#chosen = node ?? this.lab.node ?? leaders[Math.max(0, mainDatabaseIndex)]?.node ?? null;
     this.#isOpen = true;
   };
 
@@ -103,25 +110,25 @@ export class BreakState {
     const node = view?.nodes.find(({ name }) => name === this.node);
     if (view === null || node === undefined) return { node: [], links: [] };
     const outlook = lossOutlook(view, node.name);
-    const ways = this.#ways(node).map((way): BreakRow => {
-      const isDrill = way === 'process';
+    const faultRows = this.#listNodeFaults(node).map((kind): BreakRow => {
+      const isDrill = kind === 'process';
       return {
-        id: way,
-        title: words.asks(isDrill ? words.process : words.titles[way]),
-        icon: icons[way],
+        id: kind,
+        title: words.asks(isDrill ? words.process : words.titles[kind]),
+        icon: icons[kind],
         outlook,
-        details: () => [words.means[way], ...forecast(view, [node.name], isDrill)],
-        // Only the client of a drill knows how to kill just the server.
-        run: () => void (isDrill ? this.drills.ask(way, node.name) : this.tasks.act(node.name, way)),
+        details: () => [words.means[kind], ...forecast(view, [node.name], isDrill)],
+        // Killing only the server runs as a drill, because only the drill's client knows how to do that.
+        run: () => void (isDrill ? this.drills.ask(kind, node.name) : this.tasks.act(node.name, kind)),
       };
     });
     return {
-      node: [...ways.filter(({ id }) => id !== 'cut'), ...this.#diskRows(view, node, outlook)],
-      links: [...ways.filter(({ id }) => id === 'cut'), ...this.#linkRows(view, node)],
+      node: [...faultRows.filter(({ id }) => id !== 'cut'), ...this.#diskRows(view, node, outlook)],
+      links: [...faultRows.filter(({ id }) => id === 'cut'), ...this.#linkRows(view, node)],
     };
   }
 
-  #ways(node: NodeView): readonly Way[] {
+  #listNodeFaults(node: NodeView): readonly NodeFaultKind[] {
     const allowed = this.tasks.allowed(node);
     return [
       ...breaking.filter((action) => allowed.includes(action)),
@@ -129,32 +136,32 @@ export class BreakState {
     ];
   }
 
-  #diskRows(view: LabView, node: NodeView, lost: Outlook): readonly BreakRow[] {
+  #diskRows(view: LabView, node: NodeView, nodeLossOutlook: Outlook): readonly BreakRow[] {
     const { disks } = this;
-    const ways = disks.waysOf(view, node);
-    const more = disks.needsSetting ? [words.disk.needsSetting] : [];
-    const run = (way: DiskWay) => () => void disks.ask(node.name, way);
-    const row = (way: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
-      id: way,
-      title: words.asks(words.disk.titles[way]),
+    const diskFaults = disks.waysOf(view, node);
+    const settingHint = disks.needsSetting ? [words.disk.needsSetting] : [];
+    const run = (kind: DiskWay) => () => void disks.ask(node.name, kind);
+    const row = (kind: 'power' | 'wipe', icon: LucideIcon): BreakRow => ({
+      id: kind,
+      title: words.asks(words.disk.titles[kind]),
       icon,
-      outlook: lost,
-      details: () => [words.disk.means[way], ...(way === 'power' ? forecast(view, [node.name], false) : more)],
-      run: run(way),
+      outlook: nodeLossOutlook,
+      details: () => [words.disk.means[kind], ...(kind === 'power' ? forecast(view, [node.name], false) : settingHint)],
+      run: run(kind),
     });
-    const lasting = ways.filter((way) => way !== 'power' && way !== 'wipe');
-    const bad: BreakRow = {
+    const persistentFaults = diskFaults.filter((kind) => kind !== 'power' && kind !== 'wipe');
+    const badDiskRow: BreakRow = {
       id: 'disk',
       title: words.disk.item,
       icon: HardDrive,
       outlook: { text: words.disk.kinds },
       details: () => [words.disk.effects, words.disk.lasts],
-      items: lasting.map((way) => ({ id: way, title: words.asks(words.disk.titles[way]), run: run(way) })),
+      items: persistentFaults.map((kind) => ({ id: kind, title: words.asks(words.disk.titles[kind]), run: run(kind) })),
     };
     return [
-      ...(ways.includes('power') ? [row('power', PowerOff)] : []),
-      ...(ways.includes('wipe') ? [row('wipe', Eraser)] : []),
-      ...(lasting.length > 0 ? [bad] : []),
+      ...(diskFaults.includes('power') ? [row('power', PowerOff)] : []),
+      ...(diskFaults.includes('wipe') ? [row('wipe', Eraser)] : []),
+      ...(persistentFaults.length > 0 ? [badDiskRow] : []),
     ];
   }
 

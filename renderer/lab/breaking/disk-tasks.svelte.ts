@@ -9,7 +9,7 @@ import { consequences } from './expect.ts';
 
 const words = labWords.break.disk;
 
-/** What Break offers for the disk of a node. */
+/** The disk faults that the Break menu offers. */
 export type DiskWay = keyof typeof faults;
 
 const faults = {
@@ -21,37 +21,40 @@ const faults = {
   wipe: { is: 'wipe' },
 } as const satisfies Readonly<Record<string, DiskFault>>;
 
-/** The faults of disks, with their confirmations. */
+/** Lists the disk faults that the Break menu can offer for a node, and injects one after confirmation. */
 export class DiskTasks {
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
   ) {}
 
-  /** Whether the recipe could have more faults than this lab has. Reactive. */
+  /**
+   * Whether the recipe supports more disk faults, but this lab was deployed without the setting that enables them.
+   * Reactive.
+   */
   get needsSetting(): boolean {
     return this.lab.recipe?.disk === 'can fail' && this.lab.live?.request.settings[diskFaultsKey] !== true;
   }
 
-  /** Those that are real for this node now. Reactive. */
+  /** Lists the disk faults that can be injected into this node at present. Reactive. */
   waysOf({ request, runId }: LabView, { state, auxiliary }: NodeView): readonly DiskWay[] {
     const disk = this.lab.recipe?.disk;
     if (disk === undefined || state !== 'running' || auxiliary !== undefined || runId !== null) return [];
     if (disk === 'can be wiped' || this.needsSetting) return ['wipe'];
-    // Each kill of a machine is a power failure.
-    return (Object.keys(faults) as DiskWay[]).filter((way) => way !== 'power' || !hasMachines(request));
+    // Labs of virtual machines get no separate `power` fault, because killing a machine already has that effect.
+    return (Object.keys(faults) as DiskWay[]).filter((choice) => choice !== 'power' || !hasMachines(request));
   }
 
-  async ask(node: string, way: DiskWay): Promise<void> {
+  async ask(node: string, choice: DiskWay): Promise<void> {
     const { live: view, name: lab } = this.lab;
     if (view === null) return;
-    const fault = faults[way];
+    const fault = faults[choice];
     const agreed = await this.shell.questions.ask({
-      title: labWords.break.question(words.does[way](node)),
+      title: labWords.break.question(words.does[choice](node)),
       lead: fault.is === 'bad' ? `${words.lasts}.` : consequences(view, node, false),
-      facts: [[labWords.break.how, words.means[way]]],
+      facts: [[labWords.break.how, words.means[choice]]],
       keep: labWords.break.cancel,
-      go: words.does[way](node),
+      go: words.does[choice](node),
       danger: true,
     });
     if (!agreed) return;

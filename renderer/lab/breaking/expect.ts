@@ -16,7 +16,7 @@ import type { Harm } from './harm.ts';
 
 const words = labWords.break;
 
-/** The actions that are possible in the node's state, in the order shown. */
+/** Lists the actions that are possible in the node's state, in display order. */
 export function actionsFor(node: NodeView): readonly NodeAction[] {
   switch (node.state) {
     case 'running':
@@ -39,77 +39,96 @@ export function actionsFor(node: NodeView): readonly NodeAction[] {
   }
 }
 
-/** The ways to break a node, in the order shown. */
+/** The actions that break a node, in display order. */
 export const breaking = ['kill', 'stop', 'pause', 'cut'] as const;
 
-/** Whether an action needs a confirmation. The others repair a node. */
+/** Whether an action disrupts a node, and so needs a confirmation. The other actions repair it. */
 export function isHarm(action: NodeAction): action is Exclude<Harm, 'process'> {
   return action === 'restart' || breaking.some((one) => one === action);
 }
 
-/** The leader of each database, or the node with its active copy. */
+/** Lists each database with its leader, or with the node that has its active replica. */
 export function leadersOf(
   view: LabView,
 ): readonly (Pick<DatabaseView, 'short' | 'traits'> & { readonly node: string | null })[] {
   return view.databases.map((one) => ({ short: one.short, traits: one.traits, node: quorumOf(one).leader }));
 }
 
-/** What a node leads, e.g. `leads OVN NB`, `primary`. Null if it leads nothing. */
+/** Describes what a node leads, e.g. `leads OVN NB` or `primary`. Returns null if it leads nothing. */
 export function leaderNote(view: LabView, name: string): string | null {
-  const own = leadersOf(view).filter(({ node }) => node === name);
-  const named = own.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
-  return own.length === 0 ? null : (named?.traits.words.leader ?? words.leading(own.map(({ short }) => short)));
+  const ledDatabases = leadersOf(view).filter(({ node }) => node === name);
+  const named = ledDatabases.find((one) => !hasVotes(one) && one.traits.words.leaders !== undefined);
+  return ledDatabases.length === 0
+    ? null
+    : (named?.traits.words.leader ?? words.leading(ledDatabases.map(({ short }) => short)));
 }
 
 /**
- * What happens if these nodes stop responding, according to `canWrite`: sentences without a full stop, each for all
- * databases it applies to, e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, and then the reasons that these do not give.
- * Empty if nothing changes.
- * @param isDrill a drill promotes a copy where otherwise the user has to
+ * Predicts what happens if these nodes stop responding, by the rules of `canWrite`, for the Break menu and the
+ * confirmations. Returns sentences without a full stop: first the outcomes, each naming all databases that share it,
+ * e.g. `OVN NB and OVN SB keep quorum (2 of 3)`, then any reasons that the outcomes do not convey. Empty if nothing
+ * changes.
+ * @param isDrill whether the fault is part of a drill, which promotes a replica where the user would otherwise have to
  */
 export function forecast(view: LabView, nodes: readonly string[], isDrill = false): readonly string[] {
   if (view.nodes.some(({ name, entry }) => entry === true && nodes.includes(name))) return [words.noClient];
   const needs = needsOf(view);
   const obstacles = obstaclesOf(needs, nodes);
   const outcomes = view.databases.flatMap((database) => {
-    const own = obstacles.filter((one) => one.database === database.id);
-    const outcome = hasVotes(database) ? voteOutcome(database, nodes, own) : copyOutcome(database, nodes, own, isDrill);
+    const databaseObstacles = obstacles.filter((one) => one.database === database.id);
+    const outcome = hasVotes(database)
+      ? predictQuorumOutcome(database, nodes, databaseObstacles)
+      : predictReplicationOutcome(database, nodes, databaseObstacles, isDrill);
     return outcome === null ? [] : [{ short: database.short, outcome }];
   });
-  const different = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
-  const sentences = different.map((singular) => {
+  const distinctOutcomes = [...new Set(outcomes.map(({ outcome }) => outcome(1)))];
+  const sentences = distinctOutcomes.map((singular) => {
     const alike = outcomes.filter(({ outcome }) => outcome(1) === singular);
     return `${listed(alike.map(({ short }) => short))} ${alike[0]?.outcome(alike.length) ?? singular}`;
   });
-  const already = obstaclesOf(needs, []).map(({ why }) => why);
+  const existingReasons = obstaclesOf(needs, []).map(({ why }) => why);
   const reasons = obstacles
-    .filter(({ cause, why }) => (explained.includes(cause) || cause === 'outage') && !already.includes(why))
+    .filter(
+      ({ cause, why }) =>
+        (causesNeedingSentence.includes(cause) || cause === 'outage') && !existingReasons.includes(why),
+    )
     .map(({ cause, why }) => (cause === 'part' ? words.noEffect(why) : why));
   return [...sentences, ...new Set(reasons)];
 }
 
-/** The sentence without its subject. The verb depends on the number of databases. */
+/** Builds a sentence's predicate. Its verb agrees with the number of databases in the subject. */
 type Outcome = (databases: number) => string;
 
-/** The causes that the numbers of votes and copies do not show. */
-const explained: readonly Cause[] = ['predicted', 'bad-successor', 'no-promotion', 'unconfirmed', 'part'];
+/** The causes that need their own sentence, because the counts of votes and replicas do not show them. */
+const causesNeedingSentence: readonly Cause[] = ['predicted', 'bad-successor', 'no-promotion', 'unconfirmed', 'part'];
 
-/** Null if the nodes have no vote in the database. */
-function voteOutcome(database: DatabaseView, nodes: readonly string[], obstacles: readonly Obstacle[]): Outcome | null {
+/**
+ * Predicts the outcome for a database with a quorum. Returns null if none of the nodes votes in it, or its state is
+ * unknown.
+ */
+function predictQuorumOutcome(
+  database: DatabaseView,
+  nodes: readonly string[],
+  obstacles: readonly Obstacle[],
+): Outcome | null {
   const quorum = quorumOf(database);
   const { state, voters, needed, voting } = quorum;
-  const left = votersLeft(database, quorum, nodes).length;
+  const remainingVoters = votersLeft(database, quorum, nodes).length;
   if (!voting.some((node) => nodes.includes(node)) || state === 'unknown') return null;
-  if (left < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
-    return (databases) => words.loses(databases, left, voters, needed);
+  if (remainingVoters < needed && obstacles.some(({ cause }) => cause === 'no-quorum'))
+    return (databases) => words.loses(databases, remainingVoters, voters, needed);
   if (obstacles.some(({ cause, maybe }) => cause === 'no-quorum' && maybe === true))
     return (databases) => words.stops(databases, true);
-  if (left < needed) return (databases) => words.losesOnlyQuorum(databases, left, voters, database.traits.manager);
-  return (databases) => words.keeps(databases, left, voters, losesLeader(quorum, nodes));
+  if (remainingVoters < needed)
+    return (databases) => words.losesOnlyQuorum(databases, remainingVoters, voters, database.traits.manager);
+  return (databases) => words.keeps(databases, remainingVoters, voters, losesLeader(quorum, nodes));
 }
 
-/** Null if the nodes have no copy that works. */
-function copyOutcome(
+/**
+ * Predicts the outcome for a database with a primary and standbys. Returns null if it is not working at present, or if
+ * the loss of the nodes does not affect it.
+ */
+function predictReplicationOutcome(
   database: DatabaseView,
   nodes: readonly string[],
   obstacles: readonly Obstacle[],
@@ -117,58 +136,66 @@ function copyOutcome(
 ): Outcome | null {
   const { state, voting, leader } = quorumOf(database);
   if (state !== 'quorum') return null;
-  const stops = obstacles.filter(
+  const blockingObstacles = obstacles.filter(
     ({ cause }) =>
-      (cause !== 'part' && explained.includes(cause)) || (cause === 'outage' && database.outage === undefined),
+      (cause !== 'part' && causesNeedingSentence.includes(cause)) ||
+      (cause === 'outage' && database.outage === undefined),
   );
   const leads = leader !== null && nodes.includes(leader);
   const backups = followers(database).filter((node) => !nodes.includes(node)).length;
-  if (stops.length > 0 && (!leads || backups > 0))
+  if (blockingObstacles.length > 0 && (!leads || backups > 0))
     return (databases) =>
       words.stops(
         databases,
-        stops.every(({ maybe }) => maybe === true),
+        blockingObstacles.every(({ maybe }) => maybe === true),
       );
   if (!voting.some((node) => nodes.includes(node))) return null;
   const copy = copyWords(database);
   if (!leads) return (databases) => words.keepsActive(databases, backups, copy);
-  const by = database.promotedBy ?? (isDrill ? words.theDrill : null);
-  return (databases) => words.losesActive(databases, by, backups, copy);
+  const promoter = database.promotedBy ?? (isDrill ? words.theDrill : null);
+  return (databases) => words.losesActive(databases, promoter, backups, copy);
 }
 
-/** Why writes fail before any further fault, in a sentence. Null if they work, and while that is not certain. */
+/**
+ * Returns a sentence on why writes already fail, before any further fault. Null if they work, or while that is
+ * uncertain.
+ */
 export function alreadyFailing(view: LabView): string | null {
   const obstacle = obstaclesOf(needsOf(view), []).find(({ cause }) => cause !== 'unknown' && cause !== 'electing');
   if (obstacle === undefined) return null;
-  // Writes are still accepted then.
+  // With these causes writes are still accepted, so the sentence must not say that they fail.
   return obstacle.cause === 'split' || obstacle.cause === 'part' ? `${obstacle.why}.` : words.already(obstacle.why);
 }
 
-/** The databases a node leads, and what happens without it, for the confirmation. */
+/** Describes which databases a node leads and what happens without it, for the confirmation of a fault. */
 export function consequences(view: LabView, node: string, isDrill = false): string {
   const sentences = forecast(view, [node], isDrill).map((sentence) => `${sentence}.`);
-  const already = alreadyFailing(view);
-  if (sentences.length === 0) return already ?? `${words.noVote}.`;
-  const own = leadersOf(view).filter((leader) => leader.node === node);
-  const leads = own.filter(hasVotes).map(({ short }) => short);
-  const active = own.find((one) => !hasVotes(one));
+  const existingOutage = alreadyFailing(view);
+  if (sentences.length === 0) return existingOutage ?? `${words.noVote}.`;
+  const ledDatabases = leadersOf(view).filter((leader) => leader.node === node);
+  const leads = ledDatabases.filter(hasVotes).map(({ short }) => short);
+  const active = ledDatabases.find((one) => !hasVotes(one));
   return [
-    ...(already === null ? [] : [already]),
+    ...(existingOutage === null ? [] : [existingOutage]),
     ...(leads.length === 0 ? [] : [words.leads(node, leads)]),
     ...(active === undefined ? [] : [words.isActive(node, copyWords(active))]),
     ...sentences,
   ].join(' ');
 }
 
-/** What another node does to the databases, e.g. `OVN NB and OVN SB grow from 3 voters to 4 and can then lose 1.` */
+/**
+ * Describes the effect of adding a node on the databases, e.g. `OVN NB and OVN SB grow from 3 voters to 4 and can then
+ * lose 1.`
+ */
 export function addition(view: LabView): string {
   const { databases, members, recipeTitle } = view;
-  // If some members have no vote or no copy, the product or the recipe decides who gets one.
+  // If only some members get a vote or a replica, the product or the recipe decides which, so no numbers can be
+  // predicted.
   const hasRoles = databases.some(({ traits }) => traits.assignsVotes === true);
   if (hasRoles) return `${words.adds} ${words.mayVote(recipeTitle)}`;
-  const copied = databases.filter((one) => !hasVotes(one));
-  const hasHosts = members.length > 0 && copied.length === databases.length;
-  const isLarge = view.nodes.length >= nodeLimits.usual && copied.length === 0;
+  const replicatedDatabases = databases.filter((one) => !hasVotes(one));
+  const hasHosts = members.length > 0 && replicatedDatabases.length === databases.length;
+  const isLarge = view.nodes.length >= nodeLimits.usual && replicatedDatabases.length === 0;
   if (hasHosts || isLarge) return `${words.adds} ${words.noCopy}`;
   const voting = databases.filter(hasVotes);
   const votes = voting[0] === undefined ? null : quorumOf(voting[0]);
@@ -178,30 +205,33 @@ export function addition(view: LabView): string {
     ...(votes === null || votes.voters === 0
       ? []
       : [words.grows(shorts(voting), votes.voters, afterJoining(votes).canLose)]),
-    ...(copied[0] === undefined ? [] : [words.copies(shorts(copied), copyWords(copied[0]).backup)]),
+    ...(replicatedDatabases[0] === undefined
+      ? []
+      : [words.copies(shorts(replicatedDatabases), copyWords(replicatedDatabases[0]).backup)]),
   ].join(' ');
 }
 
 /**
- * What removing a member does to the votes, e.g. `OVN NB and OVN SB shrink from 3 voters to 2 and can then lose 0.`
- * Voters that do not respond count as lost.
+ * Describes the effect of removing a member on the quorums, e.g. `OVN NB and OVN SB shrink from 3 voters to 2 and can
+ * then lose 0.` Unresponsive voters count as lost.
  */
 export function removal(view: LabView, node: string): string {
-  const touched = view.databases.flatMap((database) => {
+  const affected = view.databases.flatMap((database) => {
     const quorum = quorumOf(database);
     const { state, members, voters, votes } = quorum;
-    // Before there is a cluster, every node responds and none votes.
-    const isSilent = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
-    if (!votes || (!members.includes(node) && !isSilent)) return [];
+    // An unknown state matters only if a replica is unresponsive: before the cluster has formed, every node responds
+    // and none votes.
+    const isUnresponsive = state === 'unknown' && database.replicas.some(({ answers }) => !answers);
+    if (!votes || (!members.includes(node) && !isUnresponsive)) return [];
     const after = afterLeaving(quorum, node);
     return [
       { short: database.short, alike: [voters, after.voters, after.hasQuorum, after.canLose].join(' '), voters, after },
     ];
   });
-  if (touched.length === 0) return words.notCounted;
-  return [...new Map(touched.map((one) => [one.alike, one])).values()]
+  if (affected.length === 0) return words.notCounted;
+  return [...new Map(affected.map((one) => [one.alike, one])).values()]
     .map(({ alike, voters, after }) => {
-      const names = touched.filter((one) => one.alike === alike).map((one) => one.short);
+      const names = affected.filter((one) => one.alike === alike).map((one) => one.short);
       if (voters === 0) return words.noAnswer(names);
       if (after.voters === 0) return words.onlyVoter(node, names);
       return after.hasQuorum ? words.shrinks(names, voters, after.voters, after.canLose) : words.endsQuorum(names);

@@ -1,2 +1,5 @@
-/** Actions that need a confirmation, because the cluster loses the node. `process` only kills its database server. */
+/**
+ * The actions that make the cluster lose a node, and so need a confirmation. `process` kills only the node's database
+ * server.
+ */
 export type Harm = 'kill' | 'stop' | 'restart' | 'pause' | 'cut' | 'process';

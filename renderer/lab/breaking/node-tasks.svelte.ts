@@ -40,27 +40,30 @@ const icons: Readonly<Record<NodeAction, LucideIcon>> = {
 };
 const words = labWords.break;
 
-/** What the menu of a node can open. */
-interface NodeDoors {
+/** The callbacks through which a node's menu reaches other parts of the lab screen. */
+interface NodeMenuCallbacks {
   openShell(node: string): void;
   openLogs(node: string): void;
   openCapture(node: string): void;
   openUpload(node: string): void;
-  /** The menu of the recipe's actions on a node. */
+  /** Opens the menu of the recipe's actions for a node. */
   openNodeActions(node: string): void;
   hasActions(node: string): boolean;
   openBreak(node: string): void;
   bringBack(node: string): Repair | null;
 }
 
-/** Actions on nodes, with their confirmations, for the side panel, menus, keys and the palette. */
+/**
+ * Runs actions on nodes (stop, kill, add, remove and so on) with their confirmations, and builds their menu items. The
+ * side panel, the menus, the keyboard shortcuts and the command palette all use it.
+ */
 export class NodeTasks {
   readonly #busy = new SvelteSet<string>();
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly doors: NodeDoors,
+    private readonly callbacks: NodeMenuCallbacks,
   ) {}
 
   /** Whether an action on this node is running. */
@@ -68,23 +71,28 @@ export class NodeTasks {
     return this.#busy.has(node);
   }
 
-  /** The actions that are possible now. There are none while a snapshot is taken, because that pauses the nodes. */
+  /**
+   * Lists the actions that are possible on a node at present. There are none while a snapshot is being taken, because
+   * that pauses the nodes.
+   */
   allowed(node: NodeView): readonly NodeAction[] {
     return this.shell.stores.savingOf(this.lab.name) === undefined ? actionsFor(node) : [];
   }
 
-  /** Whether an action would make a second primary. Reactive. */
+  /** Whether an action would bring back a former primary as a second primary. Reactive. */
   isRisky(node: string, action: NodeAction): boolean {
     const { live } = this.lab;
     return live !== null && isWayBack(action) && secondPrimary(live, action, [node], []) !== null;
   }
 
-  /** The safe way to bring back an old primary. Null for any other node. Reactive. */
+  /** Returns the repair that safely brings back a former primary, or null for any other node. Reactive. */
   bringBack(node: string): Repair | null {
-    return this.doors.bringBack(node);
+    return this.callbacks.bringBack(node);
   }
 
-  /** Runs an action. Asks first if the cluster would lose the node, or get a second primary. */
+  /**
+   * Runs an action on a node. Asks for confirmation first if the cluster would lose the node or get a second primary.
+   */
   async act(node: string, action: NodeAction): Promise<void> {
     const view = this.lab.live;
     if (view === null || this.busy(node)) return;
@@ -95,14 +103,17 @@ export class NodeTasks {
       const question = harmQuestion(view, node, action, { lines: this.lab.nodeLines, measured: false });
       if (!(await this.shell.questions.ask(question))) return;
     }
-    // Show the present, so that the user sees the effect.
+    // Return to the live view, so that the user sees the effect.
     this.lab.past.live();
     this.#busy.add(node);
     await this.shell.attempt(this.lab.client.call('node.act', { lab: this.lab.name, node, action }));
     this.#busy.delete(node);
   }
 
-  /** Asks first, because the key may have been meant for a terminal. */
+  /**
+   * Adds a member after confirmation. The keyboard shortcut uses this, because the key may have been meant for a
+   * terminal.
+   */
   async askToAddMember(): Promise<void> {
     const { name, live } = this.lab;
     if (live === null) return;
@@ -118,11 +129,11 @@ export class NodeTasks {
   async removeMember(node: string, force = false): Promise<void> {
     const view = this.lab.live;
     if (view === null) return;
-    const isThere = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
+    const hasContainer = view.nodes.some(({ name, state }) => name === node && state !== 'gone');
     const agreed = await this.shell.questions.ask({
       title: words.remove(node),
       lead: removal(view, node),
-      ...(isThere ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
+      ...(hasContainer ? { facts: [[words.removes, words.container(this.lab.name, node)]] } : {}),
       ...(force ? { note: words.forced(node) } : {}),
       keep: words.cancel,
       go: words.removeGo(node),
@@ -137,11 +148,11 @@ export class NodeTasks {
 
   async replaceMember(node: string, force = false): Promise<void> {
     const { name: lab, live } = this.lab;
-    const isThere = live?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
+    const hasContainer = live?.nodes.some(({ name, state }) => name === node && state !== 'gone') === true;
     const agreed = await this.shell.questions.ask({
       title: words.replace(node),
       lead: words.replaceLead(node),
-      ...(isThere ? { facts: [[words.removes, words.container(lab, node)]] } : {}),
+      ...(hasContainer ? { facts: [[words.removes, words.container(lab, node)]] } : {}),
       ...(force ? { note: words.forced(node) } : {}),
       keep: words.cancel,
       go: words.replaceGo(node),
@@ -152,19 +163,21 @@ export class NodeTasks {
     if (started !== undefined) this.shell.follow(lab, started.runId);
   }
 
-  /** A short title for a button next to the node's name, e.g. `Reconnect`. */
+  /** Returns a short title for a button next to the node's name, e.g. `Reconnect`. */
   shortTitle(node: string, action: NodeAction): string {
-    return this.#marked(words.titles[action], node, action);
+    return this.#withEllipsis(words.titles[action], node, action);
   }
 
-  /** With an ellipsis if a question follows. */
-  #marked(title: string, node: string, action: NodeAction): string {
+  /** Appends an ellipsis to the title if the action asks for confirmation. */
+  #withEllipsis(title: string, node: string, action: NodeAction): string {
     return isHarm(action) || this.isRisky(node, action) ? words.asks(title) : title;
   }
 
   #bringBackItem(node: string): readonly MenuItem[] {
-    const back = this.bringBack(node);
-    return back === null ? [] : [{ id: 'bring-back', title: back.title, icon: CirclePlay, run: () => void back.run() }];
+    const repair = this.bringBack(node);
+    return repair === null
+      ? []
+      : [{ id: 'bring-back', title: repair.title, icon: CirclePlay, run: () => void repair.run() }];
   }
 
   icon(action: NodeAction): LucideIcon {
@@ -172,8 +185,10 @@ export class NodeTasks {
   }
 
   #recipeItem({ name: node }: NodeView): readonly MenuItem[] {
-    if (!this.doors.hasActions(node)) return [];
-    return [{ id: 'do', title: labWords.actions.item, icon: ListChecks, run: () => this.doors.openNodeActions(node) }];
+    if (!this.callbacks.hasActions(node)) return [];
+    return [
+      { id: 'do', title: labWords.actions.item, icon: ListChecks, run: () => this.callbacks.openNodeActions(node) },
+    ];
   }
 
   #actionItem(node: NodeView, action: NodeAction): MenuItem {
@@ -205,49 +220,65 @@ export class NodeTasks {
     ];
   }
 
-  /** The menu of a node, for its "…" button and the right mouse button. */
+  /** Builds the menu of a node, for its "…" button and its context menu. */
   items(node: string): readonly MenuItem[] {
     const { live } = this.lab;
-    const seen = live?.nodes.find((one) => one.name === node);
-    if (live === null || seen === undefined) return [];
-    const actions = this.allowed(seen);
+    const nodeView = live?.nodes.find((one) => one.name === node);
+    if (live === null || nodeView === undefined) return [];
+    const actions = this.allowed(nodeView);
     const repairs = actions
       .filter((action) => action === 'restart' || !isHarm(action))
       .map((action) => ({
-        ...this.#actionItem(seen, action),
-        lines: typedLines(this.lab.nodeLines, live, seen, action),
+        ...this.#actionItem(nodeView, action),
+        lines: typedLines(this.lab.nodeLines, live, nodeView, action),
       }));
-    const capture = { id: 'capture', title: captureWords.item, icon: Radar, run: () => this.doors.openCapture(node) };
-    const upload = { id: 'upload', title: labWords.upload.item, icon: FileUp, run: () => this.doors.openUpload(node) };
-    const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.doors.openBreak(node) };
+    const capture = {
+      id: 'capture',
+      title: captureWords.item,
+      icon: Radar,
+      run: () => this.callbacks.openCapture(node),
+    };
+    const upload = {
+      id: 'upload',
+      title: labWords.upload.item,
+      icon: FileUp,
+      run: () => this.callbacks.openUpload(node),
+    };
+    const breaks = { id: 'break', title: words.item, icon: Zap, keys: 'B', run: () => this.callbacks.openBreak(node) };
     const changes = [
       ...this.#bringBackItem(node),
       ...repairs,
       ...(actions.some((action) => action !== 'restart' && isHarm(action)) ? [breaks] : []),
     ];
     return [
-      { id: 'shell', title: words.shell, icon: SquareTerminal, keys: 'Enter', run: () => this.doors.openShell(node) },
-      { id: 'logs', title: words.logs, icon: FileText, run: () => this.doors.openLogs(node) },
-      ...(seen.state === 'running' || seen.state === 'paused' ? [capture] : []),
-      ...(seen.state === 'running' ? [upload] : []),
-      ...this.#recipeItem(seen),
+      {
+        id: 'shell',
+        title: words.shell,
+        icon: SquareTerminal,
+        keys: 'Enter',
+        run: () => this.callbacks.openShell(node),
+      },
+      { id: 'logs', title: words.logs, icon: FileText, run: () => this.callbacks.openLogs(node) },
+      ...(nodeView.state === 'running' || nodeView.state === 'paused' ? [capture] : []),
+      ...(nodeView.state === 'running' ? [upload] : []),
+      ...this.#recipeItem(nodeView),
       ...changes.map((item, index) => ({ ...item, separator: index === 0 })),
-      ...this.#memberItems(seen),
+      ...this.#memberItems(nodeView),
     ];
   }
 
-  /** All actions that change a node, with its name in their titles, for the palette. */
+  /** Lists all actions that change a node for the command palette, with the node's name in their titles. */
   changes(node: string): readonly MenuItem[] {
-    const seen = this.lab.live?.nodes.find((one) => one.name === node);
-    if (seen === undefined) return [];
-    const actions = this.allowed(seen).map((action) => {
+    const nodeView = this.lab.live?.nodes.find((one) => one.name === node);
+    if (nodeView === undefined) return [];
+    const actions = this.allowed(nodeView).map((action) => {
       const title = words.of(words.titles[action], node);
-      return { ...this.#actionItem(seen, action), title: this.#marked(title, node, action) };
+      return { ...this.#actionItem(nodeView, action), title: this.#withEllipsis(title, node, action) };
     });
     return [
       ...this.#bringBackItem(node),
       ...actions,
-      ...this.#memberItems(seen).map((item) => ({
+      ...this.#memberItems(nodeView).map((item) => ({
         ...item,
         title: item.id === 'remove' ? labWords.lab.columns.removeOf(node) : words.asks(words.replaceGo(node)),
       })),

@@ -9,7 +9,10 @@ import type { Harm } from './harm.ts';
 
 const words = labWords.break;
 
-/** The commands of an action, as a user would type them. Empty if there is no engine. */
+/**
+ * Returns the commands that perform an action on a node, as a user would type them. Empty if the engine's commands
+ * (`lines`) are unknown.
+ */
 export function typedLines(
   lines: NodeLines | null,
   lab: Pick<LabView, 'name'>,
@@ -19,26 +22,29 @@ export function typedLines(
   return lines === null ? [] : nodeLines(lines, action, `${lab.name}-${name}`, addresses);
 }
 
-/** The confirmation before a node is broken: what happens to the databases, how it is done, and what is measured. */
+/**
+ * Builds the confirmation dialog for breaking a node: what happens to the databases, how the fault is injected, and
+ * what is measured.
+ */
 export function harmQuestion(
   view: LabView,
   node: string,
   harm: Harm,
-  more: { readonly lines: NodeLines | null; readonly measured: boolean },
+  options: { readonly lines: NodeLines | null; readonly measured: boolean },
 ): Question {
-  const seen = view.nodes.find(({ name }) => name === node);
-  const lines = seen === undefined || harm === 'process' ? [] : typedLines(more.lines, view, seen, harm);
-  const does = words.does[harm](node);
+  const nodeView = view.nodes.find(({ name }) => name === node);
+  const lines = nodeView === undefined || harm === 'process' ? [] : typedLines(options.lines, view, nodeView, harm);
+  const actionText = words.does[harm](node);
   return {
-    title: words.question(does),
-    lead: consequences(view, node, more.measured),
+    title: words.question(actionText),
+    lead: consequences(view, node, options.measured),
     facts: [
       [words.how, words.means[harm]],
       ...(lines.length === 0 ? [] : [[words.command, lines.map((line) => `\`${line}\``).join('\n')] as const]),
-      ...(more.measured ? [[words.measured, words.gap] as const] : []),
+      ...(options.measured ? [[words.measured, words.gap] as const] : []),
     ],
     keep: words.cancel,
-    go: more.measured ? words.andMeasure(does) : does,
+    go: options.measured ? words.andMeasure(actionText) : actionText,
     danger: true,
   };
 }

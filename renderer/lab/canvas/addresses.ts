@@ -1,18 +1,19 @@
 import { holdersOf } from '../../../shared/model/holders.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
-/** An address that moves between nodes, e.g. that of the promoted server. */
+/** A virtual IP address that moves between nodes, e.g. the one that follows the promoted server. */
 export interface MovingAddress {
-  /** As the cluster manager calls it, e.g. `VirtualIP`. */
+  /** The address's name in the cluster manager, e.g. `VirtualIP`. */
   readonly name: string;
-  /** E.g. `172.28.31.100`. */
+  /** The IP address, e.g. `172.28.31.100`. */
   readonly address: string;
-  /** Nodes that have it on an interface. The manager's word alone does not count. */
+  /** The nodes that have the address on an interface. It is not enough that the cluster manager reports it there. */
   readonly nodes: readonly string[];
   /** Whether `nodes` is up to date. */
   readonly isKnown: boolean;
 }
 
+/** Lists the lab's virtual IP addresses with the nodes that hold them, for display on the nodes' cards. */
 export function movingAddresses({ entities }: LabView): readonly MovingAddress[] {
   const addresses = (entities?.entities ?? []).filter(({ kind }) => kind === 'address');
   return addresses.map((one) => {

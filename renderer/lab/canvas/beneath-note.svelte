@@ -1,11 +1,12 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** A note on the canvas below the nodes, in the layer of the logical network or the product's objects. */
   interface Props {
-    /** Its middle, in world units. */
+    /** The note's centre, in world units (pixels at a zoom of 100 %). */
     x: number;
     y: number;
-    /** Without a frame, for a remark below other objects. With a frame, it says that there are none. */
+    /** Omits the frame, for a remark below other objects. A framed note reports that there are no objects. */
     plain?: boolean;
     children: Snippet;
   }

@@ -3,19 +3,19 @@ import type { LabState } from '../lab-state.svelte.ts';
 import type { CanvasState } from './canvas-state.svelte.ts';
 import { nearestNode, type Direction } from './nearest.ts';
 
-/** What the keys can do apart from changing the canvas state. */
+/** The callbacks for shortcuts that do more than change the canvas state. */
 export interface CanvasDoors {
   openShell(node: string): void;
   openMenu(node: string, at: { x: number; y: number }): void;
   /** Selects a node, focuses it and scrolls to it. */
   focusNode(node: string): void;
-  /** In CSS pixels. */
+  /** Pans the view by a distance in CSS pixels. */
   panBy(x: number, y: number): void;
   zoomBy(factor: number): void;
   fit(): void;
 }
 
-const ways: Readonly<Record<string, Direction>> = {
+const directionsByKey: Readonly<Record<string, Direction>> = {
   ArrowLeft: 'left',
   ArrowRight: 'right',
   ArrowUp: 'up',
@@ -23,32 +23,35 @@ const ways: Readonly<Record<string, Direction>> = {
 };
 
 /** Distance that one key press moves the view, in CSS pixels. */
-const panStep = 64;
+const panStepPx = 64;
 
-/** A key that keyboards do not have. With null, @xyflow/svelte 1.7.0 logs a warning for every key. */
+/**
+ * A key that keyboards do not have, used to disable xyflow's own shortcuts. With null instead, @xyflow/svelte 1.7.0
+ * logs a warning for every key press.
+ */
 export const noKey = 'F24';
 
-/** The direction of an arrow key. */
-export const wayOf = ({ key }: KeyboardEvent): Direction => ways[key] ?? 'left';
+/** Returns the direction of an arrow key. */
+export const wayOf = ({ key }: KeyboardEvent): Direction => directionsByKey[key] ?? 'left';
 
-/** How far the content moves if the view goes this way, in CSS pixels. */
-export const panOf = (way: Direction): [x: number, y: number] => [
-  way === 'left' ? panStep : way === 'right' ? -panStep : 0,
-  way === 'up' ? panStep : way === 'down' ? -panStep : 0,
+/** Returns how far the content moves, in CSS pixels, when the view pans one step in this direction. */
+export const panOf = (direction: Direction): [x: number, y: number] => [
+  direction === 'left' ? panStepPx : direction === 'right' ? -panStepPx : 0,
+  direction === 'up' ? panStepPx : direction === 'down' ? -panStepPx : 0,
 ];
 
-/** The keys of a focused node on the canvas, and undo. */
+/** Handles the keyboard shortcuts of a focused node on the canvas, and the shortcut that undoes a move. */
 export class CanvasKeys {
   constructor(
     private readonly lab: LabState,
     private readonly canvas: CanvasState,
-    private readonly doors: CanvasDoors,
+    private readonly callbacks: CanvasDoors,
   ) {}
 
   onkeydown(event: KeyboardEvent): void {
     if (!(event.target instanceof HTMLElement)) return;
     const name = event.target.dataset['node'];
-    if (name === undefined || !this.#does(event, name, event.target)) return;
+    if (name === undefined || !this.#handleNodeKey(event, name, event.target)) return;
     event.preventDefault();
     event.stopPropagation();
   }
@@ -60,14 +63,14 @@ export class CanvasKeys {
     if (this.canvas.undo()) event.preventDefault();
   }
 
-  #does(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
-    const way = wayOf(event);
-    const { lab, doors } = this;
+  #handleNodeKey(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
+    const direction = wayOf(event);
+    const { lab, callbacks: doors } = this;
     switch (keyOf('node', event)) {
       case 'neighbour':
-        return this.#goTo(nearestNode(this.canvas.places, name, way));
+        return this.#goTo(nearestNode(this.canvas.places, name, direction));
       case 'pan':
-        doors.panBy(...panOf(way));
+        doors.panBy(...panOf(direction));
         return true;
       case 'ends':
         return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
@@ -91,13 +94,13 @@ export class CanvasKeys {
   }
 
   #goTo(name: string | null | undefined): true {
-    if (name !== null && name !== undefined) this.doors.focusNode(name);
+    if (name !== null && name !== undefined) this.callbacks.focusNode(name);
     return true;
   }
 
   #openMenu(name: string, target: HTMLElement): true {
     const box = target.getBoundingClientRect();
-    this.doors.openMenu(name, { x: box.left, y: box.bottom + 4 });
+    this.callbacks.openMenu(name, { x: box.left, y: box.bottom + 4 });
     return true;
   }
 }

@@ -18,18 +18,22 @@ import { layoutShape } from './sides/arrange.ts';
 import { shapeOf, withoutCuts, type Shape } from './sides/shape.ts';
 import { busNetworks } from './wires.ts';
 
-/** The objects below the nodes, with their edges in world units. */
+/** The board of the product's objects below the nodes, with its position in world units. */
 export interface PlacedBoard extends Board {
   readonly left: number;
   readonly width: number;
   readonly bottom: number;
 }
 
-/** Layout of the canvas, and the form of its nodes at the current zoom. Panning does not change it. */
+/**
+ * The derived geometry of the Cluster view: the layout, the nodes' positions, the form in which nodes are drawn at the
+ * current zoom, and the lines between them. It also stores the positions of nodes that the user has dragged. World
+ * units are pixels at a zoom of 100 %. Panning changes none of this.
+ */
 export class CanvasState {
-  #chosen = $state.raw<Readonly<Record<string, Point>>>({});
-  /** The positions before each move since the page was opened, for undo. The newest is the last. */
-  readonly #before: Readonly<Record<string, Point>>[] = [];
+  #customPositions = $state.raw<Readonly<Record<string, Point>>>({});
+  /** The undo stack: the custom positions before each move since the page was opened, newest last. */
+  readonly #undoStack: Readonly<Record<string, Point>>[] = [];
   /** Size of the canvas in CSS pixels, without the controls at its lower edge. */
   screen = $state.raw<Size>({ width: 0, height: 0 });
   zoom = $state(1);
@@ -38,35 +42,39 @@ export class CanvasState {
   hovered = $state<string | null>(null);
 
   readonly layout: Layout;
-  /** The partition that the layout shows. Null if the nodes are in their usual places. */
+  /** The partition that the layout depicts, or null if the nodes are in their usual positions. */
   readonly shape: Shape | null;
-  /** The faults that get lines and tags. */
+  /** The link faults that are drawn with lines and tags. */
   readonly faults: LinkOverview;
   readonly places: ReadonlyMap<string, Point>;
-  /** The upper edge and the middle of the area below the nodes, in world units. */
+  /** The upper edge (`floor`) and the horizontal centre of the area below the nodes, in world units. */
   readonly floor: number;
   readonly center: number;
   readonly form: Form;
   /** Size of a node on the screen in CSS pixels. */
   readonly box: Size;
-  /** Scale of a node's content. Below a zoom of 100 %, nodes keep their size on the screen. */
+  /**
+   * The scale applied to a node's content. It cancels out a zoom below 100 %, so that nodes keep their size on the
+   * screen.
+   */
   readonly inverse: number;
-  /** Size of a node as it is drawn now, in world units. */
+  /** The size of a node as currently drawn, in world units. */
   readonly drawnBox: Size;
   readonly arrows: readonly Arrow<ReplicationLink>[];
-  /** The lines of bad links. Cells have no room for them. */
+  /** The lines of faulty links. Empty when nodes are drawn as cells, which leaves no room for them. */
   readonly routes: readonly Route<BadLink>[];
-  /** The height that these lines need below the nodes and their tunnels, in world units. */
-  readonly #depth: number;
-  /** Null if no objects are drawn. */
+  /** The height that the lines of faulty links need below the nodes and their tunnels, in world units. */
+  readonly #faultLineDepth: number;
+  /** The board of objects below the nodes, or null if none is drawn. */
   readonly board: PlacedBoard | null;
 
   constructor(
     private readonly lab: LabState,
     private readonly storage: Storage,
   ) {
-    this.#chosen = readStored(storage, lab.name, 'places', placesSchema) ?? {};
-    // Texts, so that new views with the same nodes and links do not change the layout.
+    this.#customPositions = readStored(storage, lab.name, 'places', placesSchema) ?? {};
+    // Derive strings, which compare by value, so that a new view with the same nodes and links does not recompute the
+    // layout.
     const names = $derived(byHost(lab.cards).join('\n'));
     const links = $derived(lab.layers.replication ? lab.links : []);
     const ends = $derived(JSON.stringify(links.map(({ from, to }): Ends => ({ from, to }))));
@@ -76,45 +84,52 @@ export class CanvasState {
       if (hasBoard) return boardRoom(objects, lab.cards.size).below;
       return lab.layers.logical && lab.view !== null && hasLogical(lab.view) ? logicalHeight : 0;
     });
-    // The ports of a logical network are wider than a tile.
+    // Only a board is shown below tiles: the ports of a logical network are wider than a tile.
     const belowTiles = $derived(hasBoard ? boardRoom(objects, lab.cards.size).belowTiles : 0);
     const buses = $derived(busNetworks(lab.view?.networks ?? []).length);
     const shownBuses = $derived(lab.layers.management ? buses : 0);
     const arcs = $derived(lab.view === null || layersOf(lab.view).some(([layer]) => layer === 'tunnels'));
     const shownArcs = $derived(arcs && lab.layers.tunnels);
     const frames = $derived([...lab.cards.values()].some(({ host }) => host !== ''));
-    const wanted = $derived(JSON.stringify(lab.view === null ? null : shapeOf(lab.view, lab.faults)));
-    const parted = $derived.by(() => {
-      const shape = JSON.parse(wanted) as Shape | null;
-      const layout = shape === null ? null : layoutShape(shape, this.#usable);
+    const shapeJson = $derived(JSON.stringify(lab.view === null ? null : shapeOf(lab.view, lab.faults)));
+    const partition = $derived.by(() => {
+      const shape = JSON.parse(shapeJson) as Shape | null;
+      const layout = shape === null ? null : layoutShape(shape, this.#usableSize);
       return layout === null ? null : { shape, layout };
     });
-    this.shape = $derived(parted?.shape ?? null);
+    this.shape = $derived(partition?.shape ?? null);
     this.faults = $derived(this.shape !== null && lab.faults.sides === null ? withoutCuts(lab.faults) : lab.faults);
     this.layout = $derived.by(() => {
-      if (parted !== null) return parted.layout;
-      const all = names === '' ? [] : names.split('\n');
+      if (partition !== null) return partition.layout;
+      const nodeNames = names === '' ? [] : names.split('\n');
       const linked = JSON.parse(ends) as readonly Ends[];
       return linked.length === 0
-        ? layoutNodes(all, this.#usable, below, { buses, arcs, belowTiles })
-        : layoutLinked(all, linked, this.#usable, { buses: shownBuses, arcs: shownArcs, below, belowTiles, frames });
+        ? layoutNodes(nodeNames, this.#usableSize, below, { buses, arcs, belowTiles })
+        : layoutLinked(nodeNames, linked, this.#usableSize, {
+            buses: shownBuses,
+            arcs: shownArcs,
+            below,
+            belowTiles,
+            frames,
+          });
     });
-    this.places = $derived(withChosen(this.layout, parted === null ? this.#chosen : {}));
-    // Not for the present zoom, because the zoom that shows everything depends on this.
-    this.#depth = $derived.by(() => {
+    this.places = $derived(withChosen(this.layout, partition === null ? this.#customPositions : {}));
+    // The depth must not depend on the current zoom, because the zoom that fits everything depends on the depth.
+    this.#faultLineDepth = $derived.by(() => {
       const { layout, places } = this;
       const drawn = drawnLinks(lab.faults, layout, [lab.faults.others[0]?.from ?? '']);
-      if (drawn.length === 0 || parted !== null || layout.base === 'cell') return 0;
+      if (drawn.length === 0 || partition !== null || layout.base === 'cell') return 0;
       const depthAt = (zoom: number): number => {
         const drawnBox = { width: layout.box.width, height: layout.box.height / zoom };
         const arrows = layout.links === undefined ? [] : arrowsOf(links, places, drawnBox, layout.links);
         return depthOf(drawn, { layout, places, drawnBox, inverse: 1 / zoom, arrows }, frames);
       };
-      // Lines keep their distances on the screen, so they need more room at the smaller zoom that they cause.
-      return depthAt(this.#zoomWith(depthAt(this.#zoomWith(0))));
+      // Lines keep their spacing on the screen, so they need more world units at the smaller zoom that they themselves
+      // cause. Iterate twice to account for that.
+      return depthAt(this.#getFitZoom(depthAt(this.#getFitZoom(0))));
     });
     const lowest = $derived(Math.max(0, ...[...this.places.values()].map((at) => at.y)));
-    this.floor = $derived(lowest + this.layout.box.height / 2 + arcsBelow(this.layout) + this.#depth);
+    this.floor = $derived(lowest + this.layout.box.height / 2 + arcsBelow(this.layout) + this.#faultLineDepth);
     this.center = $derived(this.layout.bounds.x + this.layout.bounds.width / 2);
     this.form = $derived(formAt(this.layout.room, this.zoom));
     this.box = $derived.by(() => {
@@ -136,67 +151,67 @@ export class CanvasState {
     this.board = $derived(hasBoard && objects > 0 && this.layout.beneath ? this.#placeBoard() : null);
   }
 
-  /** The board takes the height that the nodes leave on the screen, but no more than it needs. */
+  /** Positions the board. It takes the height that the nodes leave on the screen, but no more than it needs. */
   #placeBoard(): PlacedBoard {
     const { bounds, base, box, pitch, columns, rows } = this.layout;
     const isAligned = rows.length === 1 && (base === 'card' || base === 'small') && !this.arranged;
     const board = boardOf(this.lab.view?.entities?.entities ?? [], [...this.places.keys()], isAligned);
-    const zoom = this.#zoomWith(this.#depth);
-    const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usable.width / zoom - 2 * sideMargin;
+    const zoom = this.#getFitZoom(this.#faultLineDepth);
+    const width = isAligned ? (columns - 1) * pitch.width + box.width : this.#usableSize.width / zoom - 2 * sideMargin;
     const needed = heightOf(board, { stack: box.width * zoom, all: width * zoom });
-    const wanted = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
+    const preferredBottom = this.floor + (needed + 8 + box.height / 2) / zoom - box.height / 2;
     const bottom = Math.max(
-      bounds.y + bounds.height + this.#depth - margin.belowLogical,
-      Math.min(wanted, bounds.y + this.#usable.height / zoom),
+      bounds.y + bounds.height + this.#faultLineDepth - margin.belowLogical,
+      Math.min(preferredBottom, bounds.y + this.#usableSize.height / zoom),
     );
     return { ...board, left: this.center - width / 2, width, bottom };
   }
 
   /**
-   * The zoom at which the nodes in their default positions fit.
-   * @param depth further height below them, in world units
+   * Returns the zoom at which the nodes fit on the screen in their default positions.
+   * @param depth additional height below them, in world units
    */
-  #zoomWith(depth: number): number {
+  #getFitZoom(depth: number): number {
     const { width, height } = this.layout.bounds;
-    return Math.min(1, this.#usable.width / width, this.#usable.height / (height + depth));
+    return Math.min(1, this.#usableSize.width / width, this.#usableSize.height / (height + depth));
   }
 
-  get #usable(): Size {
+  get #usableSize(): Size {
     if (this.screen.width === 0) return { width: 1096, height: 430 };
     const { width, height } = this.screen;
-    return { width, height: height - this.#above };
+    return { width, height: height - this.#topInset };
   }
 
   /** Stores the positions of nodes that the user moved. */
   choose(moved: readonly (readonly [string, Point])[]): void {
-    this.#before.push(this.#chosen);
-    this.#keep({ ...this.#chosen, ...Object.fromEntries(moved) });
+    this.#undoStack.push(this.#customPositions);
+    this.#storePositions({ ...this.#customPositions, ...Object.fromEntries(moved) });
   }
 
   /** Undoes the last move. Returns false if there was none. */
   undo(): boolean {
-    const before = this.#before.pop();
-    if (before !== undefined) this.#keep(before);
+    const before = this.#undoStack.pop();
+    if (before !== undefined) this.#storePositions(before);
     return before !== undefined;
   }
 
-  #keep(chosen: Readonly<Record<string, Point>>): void {
-    this.#chosen = chosen;
+  #storePositions(chosen: Readonly<Record<string, Point>>): void {
+    this.#customPositions = chosen;
     keepStored(this.storage, this.lab.name, 'places', chosen);
   }
 
   /** Whether the user moved any node. */
   get arranged(): boolean {
-    return Object.keys(this.#chosen).length > 0;
+    return Object.keys(this.#customPositions).length > 0;
   }
 
   /** Moves every node back to its default position. */
   rearrange(): void {
-    this.#before.push(this.#chosen);
-    this.#keep({});
+    this.#undoStack.push(this.#customPositions);
+    this.#storePositions({});
   }
 
-  /** The viewport that shows everything, centred, with a zoom of at most 100 %. */
+  /** Returns the viewport that shows everything, centred, with a zoom of at most 100 %. */
   fit(): { x: number; y: number; zoom: number } {
     const { bounds, box } = this.layout;
     const xs = [...this.places.values()].map((at) => at.x);
@@ -205,19 +220,20 @@ export class CanvasState {
     const left = Math.min(bounds.x, ...xs.map((x) => x - half.x));
     const top = Math.min(bounds.y, ...ys.map((y) => y - half.y));
     const right = Math.max(bounds.x + bounds.width, ...xs.map((x) => x + half.x));
-    const lines = this.#depth === 0 ? -Infinity : Math.max(this.floor, bounds.y + bounds.height + this.#depth);
+    const lines =
+      this.#faultLineDepth === 0 ? -Infinity : Math.max(this.floor, bounds.y + bounds.height + this.#faultLineDepth);
     const bottom = Math.max(
       bounds.y + bounds.height,
       lines,
       this.board?.bottom ?? -Infinity,
       ...ys.map((y) => y + half.y),
     );
-    const { width, height } = this.#usable;
-    const above = this.#above;
+    const { width, height } = this.#usableSize;
+    const above = this.#topInset;
     if (this.shape !== null) return { zoom: 1, x: 0, y: above };
-    const whole = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
-    // Use smaller margins instead, because text is sharpest at 100 %.
-    const zoom = whole > 0.985 ? 1 : whole;
+    const fitZoom = Math.max(0.1, Math.min(1, width / (right - left), height / (bottom - top)));
+    // Close to 100 %, shrink the margins instead of zooming out, because text is sharpest at 100 %.
+    const zoom = fitZoom > 0.985 ? 1 : fitZoom;
     return {
       zoom,
       x: (width - (right - left) * zoom) / 2 - left * zoom,
@@ -225,8 +241,8 @@ export class CanvasState {
     };
   }
 
-  /** CSS pixels at the top for the switch between the views, or for a folded incident. */
-  get #above(): number {
+  /** The height in CSS pixels that is reserved at the top for the view switch or a collapsed incident. */
+  get #topInset(): number {
     const hasBar = this.lab.recipe?.hasNetwork === true || this.lab.faults.all.length > 0;
     return hasBar ? 32 : 0;
   }

@@ -4,10 +4,11 @@
   import { CanvasState, setCanvas } from './canvas-state.svelte.ts';
   import Flow from './flow.svelte';
 
+  /** The Cluster view of the lab screen. It provides the canvas state and xyflow's context to flow.svelte. */
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
-    /** Without it, the corner has no button for that. */
+    /** The handler of the Add node button in the canvas's corner. If omitted, there is no such button. */
     onAddNode?: () => void;
   }
   let { onOpenShell, onMenu, onAddNode }: Props = $props();

@@ -14,8 +14,8 @@ import { kindWords, roleOf, weakestOf, type CardRole, type Tone } from './role.t
 import { diskLabel } from '../../../shared/model/disk.ts';
 
 /**
- * `waiting`: running, but not a member. `silent`: running, but does not respond. `dead`: killed or ended by itself.
- * `stopped`: stopped by a user, or never started.
+ * The state that a node's card shows. `waiting`: running, but not a member. `silent`: running, but unresponsive.
+ * `dead`: killed, or exited by itself. `stopped`: stopped by a user, or never started.
  */
 export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'silent' | 'waiting' | 'unknown';
 
@@ -23,7 +23,7 @@ export type CardState = 'running' | 'dead' | 'stopped' | 'paused' | 'cut' | 'sil
 export interface CardRoute {
   /** Short name of the database. */
   readonly short: string;
-  /** Names of nodes, `no server`, or `unknown`. */
+  /** The names of the target nodes, or `no server`, or `unknown`. */
   readonly to: string;
   readonly tone: Tone;
 }
@@ -31,55 +31,59 @@ export interface CardRoute {
 /** The product's status of the node. It may be wrong: a member may respond although the product calls it `Offline`. */
 export interface CardMember {
   readonly status: string;
-  /** The node responds although its status is bad. */
+  /** Whether the node responds although its status is bad. */
   readonly butAnswers: boolean;
-  /** The status is bad. */
+  /** Whether the status is bad. */
   readonly odd: boolean;
   readonly label: string;
 }
 
-/** Where the copy of a database without votes stands. */
+/** The replication position of a node's replica, for a database with a primary and standbys. */
 export interface CardHistory {
-  /** What counts the promotions, e.g. `timeline`, and its number. */
+  /** The product's name for the counter of promotions, e.g. `timeline`. `term` is its value. */
   readonly name: string;
   readonly term: string;
-  /** Position in the log, as printed. */
+  /** The position in the log, as the product prints it. */
   readonly position: string | null;
-  /** Compared with the other copies while none is active, e.g. `48 kB behind`. */
+  /** How the replica compares with the others while none is primary, e.g. `48 kB behind`. */
   readonly rank: string | null;
   readonly tone: Tone;
   readonly label: string;
 }
 
+/** Everything that the canvas shows about one node, ready for display. */
 export interface Card {
   readonly name: string;
-  /** The machine it runs on; empty if all nodes are on one. */
+  /** The machine that the node runs on. Empty if all nodes are on the same one. */
   readonly host: string;
-  /** Address on the management network; empty while it has none. */
+  /** The address on the management network. Empty while the node has none. */
   readonly address: string;
-  /** Moving addresses that this node has now. */
+  /** The virtual IP addresses that the node holds. */
   readonly floating: readonly MovingAddress[];
   readonly state: CardState;
   /** What happened to the node, and when, e.g. `killed`. Null while it runs normally. */
   readonly incident: {
-    /** Set if the words fit after "was", as in "before it was killed". */
+    /** Whether `words` can follow "was", as in "before it was killed". */
     readonly isParticiple?: boolean;
     readonly words: string;
     readonly since: number | null;
     readonly mode: 'ago' | 'for';
   } | null;
   readonly roles: readonly CardRole[];
-  /** Only load balancers have routes, and no roles. */
+  /** A load balancer's routes. Only load balancers have routes, and they have no roles. */
   readonly routes: readonly CardRoute[];
   /** The role that needs most attention, shown on a tile. */
   readonly weakest: CardRole | null;
-  /** Null for labs with several databases: there is no room on the card. */
+  /** The product's status of the node. Null in labs with several databases, whose cards have no room for it. */
   readonly member: CardMember | null;
-  /** Null if the copy does not respond or counts no promotions, and for labs with several databases. */
+  /**
+   * The replication position. Null if the replica is unresponsive or counts no promotions, and in labs with several
+   * databases.
+   */
   readonly history: CardHistory | null;
-  /** Objects that only this node has; null if there are none. */
+  /** The objects that only this node has, or null if there are none. */
   readonly holds: CardHolds | null;
-  /** Failure domain; empty if all nodes have the same. */
+  /** The node's failure domain. Empty if all nodes share one. */
   readonly domain: string;
   readonly footer: string;
   readonly footerEnd: string;
@@ -87,18 +91,19 @@ export interface Card {
   readonly label: string;
 }
 
-/** Before the first view. */
+/** The cards before the first view arrives. */
 export const noCards: ReadonlyMap<string, Card> = new Map();
 
 /**
- * The cards of a lab, by node. Unchanged cards are the same objects as in `before`, so that only changed nodes are
- * drawn again.
+ * Builds the card of each node in a view, keyed by node name. An unchanged card keeps its object from `before`, so that
+ * only changed nodes are redrawn.
  */
 export function cardsOf(view: LabView, before: ReadonlyMap<string, Card> = noCards): ReadonlyMap<string, Card> {
-  const odd = new Set<string>();
+  const disagreeingReplicas = new Set<string>();
   const replicas = new Map<string, Replica>();
   for (const database of view.databases) {
-    for (const belief of beliefs(database)) if (belief.disagrees) odd.add(`${database.id} ${belief.node}`);
+    for (const belief of beliefs(database))
+      if (belief.disagrees) disagreeingReplicas.add(`${database.id} ${belief.node}`);
     for (const replica of database.replicas) replicas.set(`${database.id} ${replica.node}`, replica);
   }
   const domains = domainsOf(view.members);
@@ -106,16 +111,16 @@ export function cardsOf(view: LabView, before: ReadonlyMap<string, Card> = noCar
     view.nodes.map((node) => {
       const roles = (node.auxiliary === undefined ? view.databases : []).map((database) => {
         const key = `${database.id} ${node.name}`;
-        return roleOf(node, database, replicas.get(key), odd.has(key));
+        return roleOf(node, database, replicas.get(key), disagreeingReplicas.has(key));
       });
-      const card = { ...cardOf(view, node, roles), domain: domains.get(node.name) ?? '' };
+      const card = { ...buildCard(view, node, roles), domain: domains.get(node.name) ?? '' };
       const old = before.get(node.name);
       return [node.name, old !== undefined && JSON.stringify(old) === JSON.stringify(card) ? old : card];
     }),
   );
 }
 
-function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): CardState {
+function getCardState(view: LabView, node: NodeView, roles: readonly CardRole[]): CardState {
   if (node.state === 'unreachable') return 'unknown';
   if (node.state === 'paused') return 'paused';
   if (node.state === 'gone') return 'dead';
@@ -128,7 +133,7 @@ function stateOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Car
   return outside && node.client !== true ? 'waiting' : 'running';
 }
 
-function incidentOf(node: NodeView, state: CardState): Card['incident'] {
+function describeIncident(node: NodeView, state: CardState): Card['incident'] {
   switch (state) {
     case 'running':
       return node.disk === undefined ? null : { words: diskLabel(node.disk), since: null, mode: 'for' };
@@ -163,28 +168,28 @@ function incidentOf(node: NodeView, state: CardState): Card['incident'] {
   }
 }
 
-function memberOf(view: LabView, node: NodeView): CardMember | null {
+function findMemberStatus(view: LabView, node: NodeView): CardMember | null {
   const member = view.members.find(({ name }) => name === node.name);
   if (view.databases.length !== 1 || member === undefined || member.status === null || !member.answers) return null;
-  const odd = !isOnline(member.status) && member.outdated !== true;
+  const isBad = !isOnline(member.status) && member.outdated !== true;
   return {
     status: member.status,
-    odd,
-    butAnswers: odd && node.answers.answers,
+    odd: isBad,
+    butAnswers: isBad && node.answers.answers,
     label: labWords.node.called(node.name, member.status, member.message ?? ''),
   };
 }
 
-function historyOf({ databases }: LabView, node: NodeView): CardHistory | null {
+function findReplicationPosition({ databases }: LabView, node: NodeView): CardHistory | null {
   const [database] = databases;
   const replica = database?.replicas.find((one) => one.node === node.name);
   if (databases.length !== 1 || database === undefined || hasVotes(database)) return null;
   if (replica?.answers !== true || replica.term === null) return null;
-  const { rank: rankOf, compared } = labWords.replication;
-  const [name, term, lacks] = [database.traits.words.term, String(replica.term), replica.sync?.lacks];
-  const rank = lacks === undefined ? null : rankOf(lacks);
+  const { rank: formatRank, compared } = labWords.replication;
+  const [name, term, missingAmount] = [database.traits.words.term, String(replica.term), replica.sync?.lacks];
+  const rank = missingAmount === undefined ? null : formatRank(missingAmount);
   const where = `${name} ${term}${replica.log === null ? '' : `, ${replica.log}`}`;
-  const tone = lacks === undefined ? 'plain' : lacks === 0 ? 'lead' : 'warn';
+  const tone = missingAmount === undefined ? 'plain' : missingAmount === 0 ? 'lead' : 'warn';
   return {
     name,
     term,
@@ -195,8 +200,11 @@ function historyOf({ databases }: LabView, node: NodeView): CardHistory | null {
   };
 }
 
-/** A database normally has one server that gets its traffic. */
-function routesOf({ entities }: LabView): readonly CardRoute[] {
+/**
+ * Lists where the load balancer sends each database's clients. Exactly one target is normal, and anything else gets a
+ * warning tone.
+ */
+function listBalancerRoutes({ entities }: LabView): readonly CardRoute[] {
   const backends = (entities?.entities ?? []).filter(({ kind }) => kind === 'backend');
   return backends.map(({ name, state, on, facts }): CardRoute => {
     const short = facts.find(({ id }) => id === 'database')?.value ?? name;
@@ -207,15 +215,15 @@ function routesOf({ entities }: LabView): readonly CardRoute[] {
   });
 }
 
-function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<Card, 'domain'> {
+function buildCard(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit<Card, 'domain'> {
   const mgmt = view.networks.find((network) => network.role === 'mgmt')?.name;
   const address = (node.addresses.find((entry) => entry.network === mgmt) ?? node.addresses[0])?.address ?? '';
-  const state = stateOf(view, node, roles);
-  const incident = incidentOf(node, state);
-  const ended = state === 'dead' || state === 'stopped';
-  const seen = node.answers.observedAt;
+  const state = getCardState(view, node, roles);
+  const incident = describeIncident(node, state);
+  const hasExited = state === 'dead' || state === 'stopped';
+  const lastSeenAt = node.answers.observedAt;
   const holds = holdsOf(view.entities, node.name, view.nodes.length);
-  const routes = node.auxiliary === undefined ? [] : routesOf(view);
+  const routes = node.auxiliary === undefined ? [] : listBalancerRoutes(view);
   return {
     name: node.name,
     host: node.host ?? '',
@@ -226,16 +234,16 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
     roles,
     routes,
     weakest: weakestOf(roles),
-    member: memberOf(view, node),
-    history: historyOf(view, node),
+    member: findMemberStatus(view, node),
+    history: findReplicationPosition(view, node),
     holds,
     footer:
-      ended || state === 'silent' || state === 'paused'
-        ? seen === null
+      hasExited || state === 'silent' || state === 'paused'
+        ? lastSeenAt === null
           ? ''
-          : `last seen ${clockTime(seen)}`
+          : `last seen ${clockTime(lastSeenAt)}`
         : node.services.join(' · '),
-    footerEnd: ended && node.exitCode !== null ? `exit ${String(node.exitCode)}` : shortVersion(node),
+    footerEnd: hasExited && node.exitCode !== null ? `exit ${String(node.exitCode)}` : formatShortVersion(node),
     label: [
       node.name,
       ...(node.host === undefined ? [] : [`on ${node.host}`]),
@@ -247,7 +255,7 @@ function cardOf(view: LabView, node: NodeView, roles: readonly CardRole[]): Omit
   };
 }
 
-/** A card has no room for the version of each program. The side panel has them. */
-function shortVersion(node: NodeView): string {
+/** Returns the version for a card's footer, which has no room for one per program. The side panel lists them all. */
+function formatShortVersion(node: NodeView): string {
   return new Set(Object.values(node.versions ?? {})).size > 1 ? 'mixed versions' : versionWords(node);
 }

@@ -13,6 +13,10 @@
   import Segments from './segments.svelte';
   import ZoomButtons from './zoom-buttons.svelte';
 
+  /**
+   * The controls in the lower corner of the Cluster view: zoom, reset of the positions, the popover with layers and
+   * legend, and Add node.
+   */
   interface Props {
     zoom: number;
     zoomBy: (factor: number) => void;
@@ -24,18 +28,18 @@
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.layers;
-  /** Only the layers that this lab has. */
+  /** The layers that this lab has, with their titles. */
   const layers = $derived(layersOf(lab.view, lab.recipe));
   const legend = $derived.by((): readonly (readonly [GlyphKind, string])[] => {
     const kinds = new Set(lab.view?.databases.flatMap(({ replicas }) => replicas.map(({ kind }) => kind)));
     const voting = lab.view?.databases.filter(hasVotes);
-    const elects = voting?.some(({ traits }) => traits.leaderless !== true) !== false;
-    const copies = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
+    const electsLeader = voting?.some(({ traits }) => traits.leaderless !== true) !== false;
+    const replicationTerms = lab.view?.databases.find((one) => !hasVotes(one))?.traits.words;
     return [
-      ...(elects ? ([['leader', 'leads']] as const) : []),
+      ...(electsLeader ? ([['leader', 'leads']] as const) : []),
       ...(voting?.length === 0 ? [] : ([['voter', 'votes']] as const)),
-      ...(copies ? ([['active', copies.leader]] as const) : []),
-      ['standby', copies?.follower ?? 'stand-by'],
+      ...(replicationTerms ? ([['active', replicationTerms.leader]] as const) : []),
+      ['standby', replicationTerms?.follower ?? 'stand-by'],
       ...(kinds.has('spare') ? ([['spare', 'spare']] as const) : []),
       ['unknown', 'unknown'],
     ];

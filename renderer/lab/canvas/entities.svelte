@@ -9,31 +9,33 @@
   import EntityChip from './entity-chip.svelte';
   import { tabStop } from './roving.ts';
 
+  // The board below the nodes in the Cluster view, with a chip for each object of the product (instances, storage pools
+  // and so on). If there are no objects, a note says why.
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.entities;
 
-  /** Null as long as there is no cluster that could be asked. */
+  /** The product's objects. `view.entities` is null until there is a cluster to query. */
   const entities = $derived(lab.view?.entities ?? { source: '', observedAt: null, answers: false, entities: [] });
-  const old = $derived(!entities.answers);
+  const isStale = $derived(!entities.answers);
   /** The product's command that creates a cluster. */
-  const forms = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
+  const initCommand = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
   const unformed = $derived(lab.view !== null && isUnformed(lab.view));
   const caption = $derived(
     [
-      ...(old && entities.observedAt !== null ? [words.asOf(entities.observedAt)] : []),
+      ...(isStale && entities.observedAt !== null ? [words.asOf(entities.observedAt)] : []),
       countKinds(entities.entities),
     ].join(' · '),
   );
   const keys = $derived(
     [...(canvas.board?.stacks.flat() ?? []), ...(canvas.board?.shared ?? [])].map(({ key }) => key),
   );
-  const stop = $derived(tabStop(keys, lab.entity));
+  const tabStopKey = $derived(tabStop(keys, lab.entity));
 </script>
 
-{#snippet grid(chips: readonly Chip[], least: number)}
-  <div class="chips" style="--least:{least}px">
-    {#each chips as chip (chip.key)}<EntityChip {chip} {old} isStop={chip.key === stop} />{/each}
+{#snippet grid(chips: readonly Chip[], minWidth: number)}
+  <div class="chips" style="--least:{minWidth}px">
+    {#each chips as chip (chip.key)}<EntityChip {chip} old={isStale} isStop={chip.key === tabStopKey} />{/each}
   </div>
 {/snippet}
 
@@ -58,17 +60,17 @@
   <BeneathNote x={canvas.center} y={canvas.floor + 32}>
     {#if unformed}
       <b>{words.unformed}</b>
-      {#if forms !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
-        <code><Unbroken text={forms} /></code>{/if}
+      {#if initCommand !== undefined && lab.view?.state !== 'incomplete'}{words.unformedTry}
+        <code><Unbroken text={initCommand} /></code>{/if}
     {:else if entities.source === ''}{words.unasked}
     {:else if entities.observedAt === null}{words.noResponseYet(entities.source)}
-    {:else if old}{words.silent(entities.source)}
+    {:else if isStale}{words.silent(entities.source)}
     {:else}<b>{words.none}</b> {words.noneText}{/if}
   </BeneathNote>
 {/if}
 
 <style>
-  /* Both parts scroll on their own, so that many instances do not push the pools out of sight. */
+  /* The two parts scroll separately, so that many instances do not push the pools out of sight. */
   .board {
     position: absolute;
     transform: scale(var(--inverse));
@@ -86,7 +88,7 @@
   .part:has(:global(button)) {
     pointer-events: auto;
   }
-  /* So that its objects do not seem to belong to the nodes above them. */
+  /* The tray is set apart, so that its objects do not seem to belong to the nodes above them. */
   .tray:has(:global(button)) {
     padding: var(--gap);
     border: 1px solid var(--line-2);

@@ -4,11 +4,12 @@
   import type { Chip } from './entities.ts';
   import { rove } from './roving.ts';
 
+  /** A button for one object of the product on the board below the nodes. It selects the object. */
   interface Props {
     chip: Chip;
-    /** These are the last known values. */
+    /** Whether the chip shows the last known values, because their source is unresponsive. */
     old: boolean;
-    /** Whether Tab reaches it. */
+    /** Whether this chip is the board's tab stop. The arrow keys reach the others. */
     isStop: boolean;
   }
   let { chip, old, isStop }: Props = $props();
@@ -48,7 +49,7 @@
   .entity > :global(svg) {
     flex: none;
   }
-  /* If there is little room, the name is more important than the state. */
+  /* When space is short, truncate the state before the name. */
   b {
     flex: none;
     max-width: 70%;

@@ -1,10 +1,14 @@
 import type { EntityView } from '../../../shared/model/entity.ts';
 
 /** Whether a state, as a product prints it, means a failure. */
-const failedWord = (state: string | null): boolean => /^(error|errored|unavailable|failed|broken)$/i.test(state ?? '');
+const isFailureState = (state: string | null): boolean =>
+  /^(error|errored|unavailable|failed|broken)$/i.test(state ?? '');
 
-/** Whether an object has failed on any node, or on this one. */
+/**
+ * Whether an object of the product (such as an instance or a storage pool) has failed on any node or, if `node` is
+ * given, on that node.
+ */
 export function hasFailed({ state, on }: EntityView, node?: string): boolean {
-  const here = on.filter((one) => node === undefined || one.node === node).map((one) => one.state);
-  return failedWord(state) || here.some(failedWord);
+  const nodeStates = on.filter((one) => node === undefined || one.node === node).map((one) => one.state);
+  return isFailureState(state) || nodeStates.some(isFailureState);
 }

@@ -3,9 +3,10 @@ import type { Card } from './card.ts';
 import type { Size } from './form.ts';
 import type { Point } from './layout.ts';
 
-/** A node of the lab for xyflow. */
+/** A node of the lab as a node of xyflow, the library that draws the canvas. */
 export type CardNode = Node<{ card: Card }>;
 
+/** What the canvas currently shows of the nodes: their cards, positions and selection. */
 export interface Shown {
   readonly cards: ReadonlyMap<string, Card>;
   readonly places: ReadonlyMap<string, Point>;
@@ -15,11 +16,11 @@ export interface Shown {
 }
 
 /**
- * One object per node, in the order of the cards. Unchanged nodes are the same objects as in `before`, because xyflow
- * draws every new object. Nodes with problems are above the others, and selected ones above all.
+ * Builds xyflow's nodes, in the order of the cards. An unchanged node keeps its object from `before`, because xyflow
+ * redraws every new object. Nodes with problems are stacked above the others, and selected nodes above all.
  */
 export function flowNodes({ cards, places, selected, box }: Shown, before: readonly CardNode[]): CardNode[] {
-  const old = new Map(before.map((node) => [node.id, node]));
+  const previousById = new Map(before.map((node) => [node.id, node]));
   return [...cards.values()].map((card) => {
     const isSelected = selected.includes(card.name);
     const node: CardNode = {
@@ -32,11 +33,11 @@ export function flowNodes({ cards, places, selected, box }: Shown, before: reado
       selected: isSelected,
       zIndex: isSelected ? 3 : card.state === 'running' ? 1 : 2,
     };
-    const known = old.get(card.name);
-    if (known === undefined) return node;
-    if (isSame(known, node)) return known;
-    // With the same data, the card is not drawn again when its node moves.
-    return known.data.card === card ? { ...node, data: known.data } : node;
+    const previous = previousById.get(card.name);
+    if (previous === undefined) return node;
+    if (isSame(previous, node)) return previous;
+    // Reuse the `data` object, so that the card is not redrawn when its node only moves.
+    return previous.data.card === card ? { ...node, data: previous.data } : node;
   });
 }
 

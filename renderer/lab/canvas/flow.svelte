@@ -22,6 +22,10 @@
   import Sides from './sides/sides.svelte';
   import Wires from './wires.svelte';
 
+  /**
+   * Draws the Cluster view with xyflow: the nodes, the lines behind them and the labels in front. It handles panning,
+   * zooming, selection and the keyboard, and keeps everything in view until the user pans or zooms.
+   */
   interface Props {
     onOpenShell: (node: string) => void;
     onMenu: (node: string, at: { x: number; y: number }) => void;
@@ -34,18 +38,18 @@
   const flow = useSvelteFlow();
   const nodeTypes = { card: NodeView };
 
-  /** The view, if the layer below the nodes is shown. */
+  /** The lab's view if the layer below the nodes is shown, otherwise null. */
   const beneath = $derived(
     lab.layers.logical && canvas.layout.beneath && lab.view?.concealed !== true ? lab.view : null,
   );
 
   let nodes = $state.raw<CardNode[]>([]);
   let viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
-  let touched = false;
+  let hasUserMovedView = false;
   let windowSize = '';
   let element = $state<HTMLElement | null>(null);
-  const still = matchMedia('(prefers-reduced-motion: reduce)');
-  const glide = (): { duration: number } => ({ duration: still.matches ? 0 : 240 });
+  const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
+  const getTransition = (): { duration: number } => ({ duration: reducedMotion.matches ? 0 : 240 });
 
   $effect(() => {
     const { cards, nodes: selected } = lab;
@@ -61,17 +65,17 @@
     canvas.zoom = viewport.zoom;
   });
 
-  // A partition and its heal move all nodes, so the earlier pan and zoom mean nothing.
-  const isParted = $derived(canvas.shape !== null);
+  // A partition and its healing move all nodes, so the user's earlier pan and zoom are discarded.
+  const isPartitioned = $derived(canvas.shape !== null);
   $effect(() => {
-    void isParted;
-    touched = false;
+    void isPartitioned;
+    hasUserMovedView = false;
   });
 
-  // Shows everything until the user pans or zooms.
+  // Keep everything in view until the user pans or zooms.
   $effect(() => {
-    const whole = canvas.fit();
-    if (!touched) untrack(() => show(whole));
+    const fittedViewport = canvas.fit();
+    if (!hasUserMovedView) untrack(() => applyViewport(fittedViewport));
   });
 
   $effect(() => {
@@ -85,31 +89,34 @@
       if (entry === undefined) return;
       // The controls cover the lower edge.
       canvas.screen = { width: entry.contentRect.width, height: Math.max(80, entry.contentRect.height - 44) };
-      // A change of the window's size or of the page's zoom shows everything again.
+      // When the window's size or the page's zoom changes, fit everything into view again.
       const size = [window.innerWidth, window.innerHeight, window.devicePixelRatio].join(' ');
       if (size === windowSize) return;
       windowSize = size;
-      touched = false;
+      hasUserMovedView = false;
       void flow.setViewport(canvas.fit());
     });
     observer.observe(element);
     return () => observer.disconnect();
   });
 
-  /** @xyflow/svelte 1.7.0 draws a bound viewport, but begins the next drag from the last one that it was told. */
-  function show(next: Viewport): void {
+  /**
+   * Sets the viewport both ways: @xyflow/svelte 1.7.0 draws the bound viewport, but starts the next drag from the last
+   * one passed to `setViewport`.
+   */
+  function applyViewport(next: Viewport): void {
     viewport = next;
     void flow.setViewport(next);
   }
 
   function fit(): void {
-    touched = false;
-    void flow.setViewport(canvas.fit(), glide());
+    hasUserMovedView = false;
+    void flow.setViewport(canvas.fit(), getTransition());
   }
 
   function zoomBy(factor: number): void {
-    touched = true;
-    void flow.setZoom(viewport.zoom * factor, glide());
+    hasUserMovedView = true;
+    void flow.setZoom(viewport.zoom * factor, getTransition());
   }
 
   function focusNode(name: string): void {
@@ -127,16 +134,16 @@
     const half = { x: canvas.box.width / 2, y: canvas.box.height / 2 };
     const { width, height } = canvas.screen;
     if (x - half.x >= 0 && y - half.y >= 0 && x + half.x <= width && y + half.y <= height) return;
-    touched = true;
-    void flow.setCenter(at.x, at.y, { zoom: viewport.zoom, ...glide() });
+    hasUserMovedView = true;
+    void flow.setCenter(at.x, at.y, { zoom: viewport.zoom, ...getTransition() });
   }
 
   function panBy(x: number, y: number): void {
-    touched = true;
-    show({ ...viewport, x: viewport.x + x, y: viewport.y + y });
+    hasUserMovedView = true;
+    applyViewport({ ...viewport, x: viewport.x + x, y: viewport.y + y });
   }
 
-  // Closures, because the callbacks in the props may change.
+  // Wrap the props' callbacks in closures, because the props may change.
   const keys = new CanvasKeys(lab, canvas, {
     openShell: (node) => onOpenShell(node),
     openMenu: (node, at) => onMenu(node, at),
@@ -146,15 +153,16 @@
     fit,
   });
 
-  /** Pans to a link or an object that the keyboard has reached. */
+  /** Pans to a link or an object that has received the keyboard focus outside the visible area. */
   function onfocusin({ target }: FocusEvent): void {
     if (!(target instanceof Element) || !target.matches('.svelte-flow__viewport-front :focus-visible')) return;
-    // A list scrolls to its own entries.
+    // The board scrolls to its own chips, so it is enough to bring the board into view.
     const box = (target.closest('.board') ?? target).getBoundingClientRect();
     const { left, top } = element?.getBoundingClientRect() ?? box;
-    const way = (start: number, end: number, size: number) => (start < -1 ? -start : end > size + 1 ? size - end : 0);
-    const x = way(box.left - left, box.right - left, canvas.screen.width);
-    const y = way(box.top - top, box.bottom - top, canvas.screen.height);
+    const getShiftIntoView = (start: number, end: number, size: number) =>
+      start < -1 ? -start : end > size + 1 ? size - end : 0;
+    const x = getShiftIntoView(box.left - left, box.right - left, canvas.screen.width);
+    const y = getShiftIntoView(box.top - top, box.bottom - top, canvas.screen.height);
     if (x !== 0 || y !== 0) panBy(x, y);
   }
 
@@ -199,7 +207,7 @@
     deleteKey={noKey}
     proOptions={{ hideAttribution: true }}
     onmovestart={(event) => {
-      if (event !== null) touched = true;
+      if (event !== null) hasUserMovedView = true;
     }}
     onpaneclick={() => lab.deselect()}
     onnodeclick={({ node, event }) => {
@@ -228,7 +236,7 @@
       <FaultLines />
       {#if beneath !== null && hasLogical(beneath)}<Logical />{/if}
     </ViewportPortal>
-    <!-- After the nodes, as Tab reaches them. -->
+    <!-- These come after the nodes in the DOM, so that Tab reaches the nodes first. -->
     <ViewportPortal target="front">
       <FaultLabels />
       <ArrowLabels />

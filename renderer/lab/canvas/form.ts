@@ -1,6 +1,7 @@
-/** How a node is drawn, from most to least detail. */
+/** The forms in which a node is drawn on the canvas, from most to least detail. */
 export type Form = 'card' | 'small' | 'tile' | 'cell';
 
+/** A width and a height, in CSS pixels or world units. */
 export interface Size {
   readonly width: number;
   readonly height: number;
@@ -29,10 +30,10 @@ export const formPitch: Readonly<Record<Form, Size>> = {
 export const sideMargin = 16;
 
 /**
- * Minimum size of each form. If there is less room, the next form is used. The widths are 75, 45 and 25 % of a card's
- * pitch, minus a gap.
+ * The minimum size of each form in CSS pixels. With less room, the next smaller form is used. The widths are 75, 45 and
+ * 25 % of a card's pitch, minus a gap.
  */
-const least: Readonly<Record<Form, Size>> = {
+const minSize: Readonly<Record<Form, Size>> = {
   card: { width: 263, height: 130 },
   small: { width: 152, height: 92 },
   tile: { width: 85, height: 32 },
@@ -41,46 +42,47 @@ const least: Readonly<Record<Form, Size>> = {
 
 const gap: Readonly<Record<Form, number>> = { card: 16, small: 14, tile: 8, cell: 4 };
 
-/** The least width of a form, and the least distance to its neighbours, in CSS pixels. */
-export const narrowest = (form: Form): number => least[form].width;
+/** Returns the minimum width of a form, in CSS pixels. */
+export const narrowest = (form: Form): number => minSize[form].width;
+/** Returns the minimum gap between neighbours of a form, in CSS pixels. */
 export const spaceBeside = (form: Form): number => gap[form];
 
 /** The part of `sideMargin` that always stays free, in CSS pixels. */
-const edgeGap = 24;
+const edgeGapPx = 24;
 const forms = ['card', 'small', 'tile', 'cell'] as const;
 
 /** Maximum number of nodes for each form. */
-const most: Readonly<Record<Form, number>> = { card: 6, small: 24, tile: 80, cell: Infinity };
+const maxNodes: Readonly<Record<Form, number>> = { card: 6, small: 24, tile: 80, cell: Infinity };
 
-/** The forms for this number of nodes, from most to least detail. */
+/** Lists the forms allowed for this number of nodes, from most to least detail. */
 export function formsForCount(count: number): readonly Form[] {
-  return forms.filter((form) => count <= most[form]);
+  return forms.filter((form) => count <= maxNodes[form]);
 }
 
 /**
- * The form with the most detail that fits between its neighbours at this zoom. Text does not shrink with the zoom, so
+ * Returns the most detailed form that fits between its neighbours at this zoom. Text does not shrink with the zoom, so
  * that it stays readable; the form changes instead.
- * @param pitch of the layout in world units
+ * @param pitch the layout's distance between centres, in world units
  * @param zoom 1 is 100 %
  */
 export function formAt(pitch: Size, zoom: number): Form {
   const width = pitch.width * zoom;
   const height = pitch.height * zoom;
   for (const form of forms) {
-    if (width >= least[form].width + gap[form] && height >= least[form].height) return form;
+    if (width >= minSize[form].width + gap[form] && height >= minSize[form].height) return form;
   }
   return 'cell';
 }
 
 /**
- * Size of a node on the screen in CSS pixels. It may be narrower than the form, to leave a gap to its neighbours and to
- * the edge of the layout.
- * @param layout its form and spacing
+ * Returns the size of a node on the screen in CSS pixels. It may be narrower than the form, to leave a gap to its
+ * neighbours and to the edge of the layout.
+ * @param layout the form that the layout was spaced for, and that spacing
  */
 export function boxAt(form: Form, layout: { readonly base: Form; readonly pitch: Size }, zoom: number): Size {
   const box = formBox[form];
   const besideNeighbour = layout.pitch.width * zoom - gap[form];
-  const besideEdge = form === layout.base ? (box.width + 2 * sideMargin) * zoom - edgeGap : Infinity;
-  const width = Math.max(least[form].width, Math.min(box.width, besideNeighbour, besideEdge));
+  const besideEdge = form === layout.base ? (box.width + 2 * sideMargin) * zoom - edgeGapPx : Infinity;
+  const width = Math.max(minSize[form].width, Math.min(box.width, besideNeighbour, besideEdge));
   return { width: Math.round(width), height: box.height };
 }

@@ -5,35 +5,42 @@ import { hasFailed } from './failed.ts';
 
 const words = labWords.entities;
 
-/** The objects that only one node has, for a tile with room for just their number. */
+/**
+ * A summary of the product's objects (such as instances) that are specific to one node. A tile has room only for their
+ * number.
+ */
 export interface CardHolds {
   readonly count: number;
-  /** Some are defined, but not yet created. */
+  /** Whether any object is defined but not yet created. */
   readonly pending: boolean;
-  /** Some have failed. */
+  /** Whether any object has failed. */
   readonly failed: boolean;
-  /** These are the last known values. */
+  /** Whether these are the last known values, because their source is unresponsive. */
   readonly old: boolean;
-  /** `2 instances, 1 storage volume; c1 Error` */
+  /** The full description, e.g. `2 instances, 1 storage volume; c1 Error`. */
   readonly label: string;
 }
 
-/** Null if a node has no objects of its own, and no failed or pending ones. @param nodes number of nodes */
-export function holdsOf(kept: EntitiesView | null, node: string, nodes: number): CardHolds | null {
-  const here = (kept?.entities ?? []).filter(({ on }) => on.some((one) => one.node === node));
-  const own = here.filter((one) => one.on.length < nodes || nodes === 1 || one.pending || hasFailed(one, node));
-  if (own.length === 0 || kept === null || kept.replicated === true) return null;
-  const odd = own.filter((one) => one.pending || hasFailed(one, node));
-  const problems = odd.map((one) => {
+/**
+ * Summarises a node's objects for its card, leaving out healthy objects that every node has. Returns null if none
+ * remain, or if the objects are replicated.
+ * @param nodes the number of nodes in the lab
+ */
+export function holdsOf(entitiesView: EntitiesView | null, node: string, nodes: number): CardHolds | null {
+  const onNode = (entitiesView?.entities ?? []).filter(({ on }) => on.some((one) => one.node === node));
+  const specific = onNode.filter((one) => one.on.length < nodes || nodes === 1 || one.pending || hasFailed(one, node));
+  if (specific.length === 0 || entitiesView === null || entitiesView.replicated === true) return null;
+  const abnormal = specific.filter((one) => one.pending || hasFailed(one, node));
+  const problems = abnormal.map((one) => {
     const state = one.on.find((at) => at.node === node)?.state ?? one.state ?? '';
     return `${one.kind} ${one.name} ${state}`.trim();
   });
-  const parts = [countKinds(own), ...problems];
+  const parts = [countKinds(specific), ...problems];
   return {
-    count: own.length,
-    pending: own.some(({ pending }) => pending),
-    failed: own.some((one) => hasFailed(one, node)),
-    old: !kept.answers,
-    label: words.holds(parts.join('; '), kept.answers ? null : kept.observedAt),
+    count: specific.length,
+    pending: specific.some(({ pending }) => pending),
+    failed: specific.some((one) => hasFailed(one, node)),
+    old: !entitiesView.answers,
+    label: words.holds(parts.join('; '), entitiesView.answers ? null : entitiesView.observedAt),
   };
 }

@@ -3,6 +3,7 @@
   import { getCanvas } from './canvas-state.svelte.ts';
   import { hostFrames } from './hosts.ts';
 
+  // The labelled frames in the Cluster view around nodes that run on the same host.
   const lab = getLab();
   const canvas = getCanvas();
   const frames = $derived(hostFrames(lab.cards, canvas.places, canvas.drawnBox, canvas.layout.pitch));

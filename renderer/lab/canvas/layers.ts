@@ -5,7 +5,10 @@ import { labWords } from '../words.ts';
 import { hasLogical } from './logical/logical.ts';
 import { busNetworks } from './wires.ts';
 
-/** What users can show and hide in the Cluster view. */
+/**
+ * A layer of the Cluster view that users can show and hide. `logical` is the one below the nodes: OVN's logical
+ * network, or else the product's objects.
+ */
 export type Layer = 'replication' | 'management' | 'tunnels' | 'logical';
 
 type Recipe = Pick<RecipeInfo, 'objects'> | undefined;
@@ -19,7 +22,7 @@ const words = labWords.layers;
 export const drawsEntities = (view: LabView, recipe: Recipe): boolean =>
   recipe?.objects !== false && !hasLogical(view) && view.entities?.replicated !== true;
 
-/** The layers of a lab, with their titles. Before the first view, the most common ones. */
+/** Lists the layers of a lab with their titles. Before the first view arrives, returns the most common ones. */
 export function layersOf(view: LabView | null, recipe?: Recipe): readonly (readonly [Layer, string])[] {
   const networks = view?.networks ?? [];
   const buses = busNetworks(networks);
@@ -35,7 +38,8 @@ export function layersOf(view: LabView | null, recipe?: Recipe): readonly (reado
 }
 
 /**
- * What is shown until the user chooses. A lab that only replicates is drawn as a tree, which has no room for a network.
+ * Returns which layers are shown until the user chooses. A lab that only replicates is drawn as a tree, which has no
+ * room for the management network.
  */
 export function defaultLayers(view: LabView | null): Readonly<Record<Layer, boolean>> {
   return { replication: true, management: view?.entities?.replicated !== true, tunnels: true, logical: true };

@@ -1,8 +1,9 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** An SVG layer on the canvas that gives its shapes the default style of lines. */
   interface Props {
-    /** For logical connections. Lines of the class `off` have no connection. */
+    /** Draws dotted lines, for logical connections. The class `off` marks a line whose connection is down. */
     dotted?: boolean;
     /** Shapes in world units. The zoom does not change the width of their lines. */
     children: Snippet;

@@ -3,17 +3,18 @@ import type { Point } from './layout.ts';
 export type Direction = 'left' | 'right' | 'up' | 'down';
 
 /**
- * The node that an arrow key leads to: the nearest one within 45 degrees of this direction, or else the nearest one on
- * this side. Null if there is none. Sideways distance counts double, so that the keys stay in a row or column.
+ * Finds the node that an arrow key moves the focus to: the nearest one within 45 degrees of the direction, or else the
+ * nearest one on that side. Returns null if there is none. Sideways distance counts double, so that the focus stays in
+ * a row or column.
  */
 export function nearestNode(places: ReadonlyMap<string, Point>, from: string, direction: Direction): string | null {
   const origin = places.get(from);
   if (origin === undefined) return null;
   let best: { name: string; cost: number } | null = null;
-  for (const [name, at] of places) {
+  for (const [name, position] of places) {
     if (name === from) continue;
-    const dx = at.x - origin.x;
-    const dy = at.y - origin.y;
+    const dx = position.x - origin.x;
+    const dy = position.y - origin.y;
     const ahead = direction === 'left' ? -dx : direction === 'right' ? dx : direction === 'up' ? -dy : dy;
     const sideways = Math.abs(direction === 'left' || direction === 'right' ? dy : dx);
     if (ahead <= 0) continue;

@@ -3,10 +3,11 @@
   import type { HTMLAttributes } from 'svelte/elements';
   import type { Tone } from './role.ts';
 
+  /** A cell in the middle row of a node's card. It shows a role, a route, a member status or a log position. */
   interface Props extends HTMLAttributes<HTMLElement> {
     /** `button` if it can be clicked. */
     as?: 'button' | 'div';
-    /** What it shows, used as its class. */
+    /** What the cell shows, also used as its CSS class. */
     of: 'role' | 'route' | 'member' | 'history';
     tone: Tone;
     /** The small first line. */
@@ -21,7 +22,6 @@
   let { as = 'div', of, tone, name, word, linked = false, chosen = false, icon, ...rest }: Props = $props();
 </script>
 
-<!-- A cell in the middle row of a card. -->
 <svelte:element
   this={as}
   class={[
@@ -67,7 +67,7 @@
   .bare {
     column-gap: 0;
   }
-  /* So that the text of three databases fits into a narrow card. */
+  /* Reduce the spacing, so that the text of three databases fits into a narrow card. */
   @container roles (max-width: 310px) {
     .worded {
       padding-left: 5px;

@@ -10,10 +10,14 @@
   import NodeTag from './faults/node-tag.svelte';
   import type { FaultTag } from './faults/tags.ts';
 
+  /**
+   * The top line of a node's card on the canvas: a state icon, the name, tags, and either what happened to the node or
+   * its address.
+   */
   interface Props {
     card: Card;
     tag: FaultTag;
-    /** The number of its fault in the incident. */
+    /** The number that the incident card gives this node's fault, or null if it has none. */
     fault: number | null;
     /** Whether there is room for the whole address and for times. */
     whole: boolean;
@@ -21,17 +25,17 @@
   let { card, tag, fault, whole }: Props = $props();
 
   const lab = getLab();
-  // A healthy card does not read the clock, so that it is not drawn again every second.
+  // Read the clock only if there is a time to show, so that a healthy card is not redrawn every second.
   const incident = $derived.by(() => {
     const { incident } = card;
     if (incident === null || incident.since === null) return incident?.words ?? '';
     const now = Date.now() - incident.since < 10_000 ? lab.nowFine : lab.now;
-    const since = now - incident.since;
+    const elapsedMs = now - incident.since;
     return incident.mode === 'for'
-      ? `${incident.words} for ${span(since)}`
+      ? `${incident.words} for ${span(elapsedMs)}`
       : `${incident.words} ${age(incident.since, now)}`;
   });
-  const octetOf = (address: string): string => address.replace(/^.*(?=\.)/, '');
+  const getLastOctet = (address: string): string => address.replace(/^.*(?=\.)/, '');
 </script>
 
 <header class:whole>
@@ -47,7 +51,7 @@
     {card.name}
   </b>
   <NodeTag {tag} {whole} />
-  <!-- A small card has room for one of them, and what happened matters more. -->
+  <!-- A small card has room for either the failure domain or the incident, and the incident matters more. -->
   {#if card.domain !== '' && (whole || card.incident === null)}<span
       class="domain cut"
       title="{domainLabel} {card.domain}"
@@ -66,7 +70,7 @@
       {whole ? incident : card.incident.words}
     </span>
   {:else if whole}<code class="cut">{card.address}</code>
-  {:else}<code>{octetOf(card.address)}</code>{/if}
+  {:else}<code>{getLastOctet(card.address)}</code>{/if}
 </header>
 
 <style>

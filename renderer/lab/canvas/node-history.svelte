@@ -2,6 +2,7 @@
   import type { CardHistory } from './card.ts';
   import NodeCell from './node-cell.svelte';
 
+  /** The cell on a node's card with its replica's timeline (or similar counter) and log position or lag. */
   interface Props {
     history: CardHistory;
     /** Whether there is room for the whole text. */

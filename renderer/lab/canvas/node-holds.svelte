@@ -2,19 +2,20 @@
   import Mark from '../../parts/mark.svelte';
   import type { CardHolds } from './holds.ts';
 
+  /** The badge on a node's tile with the number of objects (such as instances) specific to that node. */
   interface Props {
     holds: CardHolds;
   }
   let { holds }: Props = $props();
 </script>
 
-<!-- The accessible name of the tile also has this information. -->
+<!-- Hidden from screen readers, because the tile's accessible name has the same information. -->
 <span class="holds" class:pending={holds.pending} class:failed={holds.failed} class:old={holds.old} aria-hidden="true">
   {#if holds.failed}<Mark kind="warn" size={12} />{/if}{holds.count}
 </span>
 
 <style>
-  /* At the corner, because the name needs the width. */
+  /* Placed at the corner, because the node's name needs the full width. */
   .holds {
     position: absolute;
     right: -6px;

@@ -3,6 +3,7 @@
   import type { CardMember } from './card.ts';
   import NodeCell from './node-cell.svelte';
 
+  /** The cell on a node's card with the status that the product reports, which can differ from what is observed. */
   interface Props {
     member: CardMember;
     /** Whether there is room for the whole text. */
@@ -12,7 +13,6 @@
   const words = labWords.node;
 </script>
 
-<!-- The product's status of the node. The node itself may say something else. -->
 <NodeCell
   of="member"
   tone={member.odd ? 'warn' : 'plain'}

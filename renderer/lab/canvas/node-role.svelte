@@ -5,8 +5,9 @@
   import { glyphOf, type CardRole } from './role.ts';
   import NodeCell from './node-cell.svelte';
 
+  /** The cell on a node's card with its role in one database. A click selects that replica. */
   interface Props {
-    /** Name of the node. */
+    /** The name of the node. */
     node: string;
     role: CardRole;
     /** Whether there is room for the role's name. */

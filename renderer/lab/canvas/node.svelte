@@ -18,6 +18,10 @@
   import { glyphOf } from './role.ts';
   import { words as pageWords } from '../../lib/words.ts';
 
+  /**
+   * One node on the canvas, as xyflow renders it. Depending on the zoom and the number of nodes, it is a card, a small
+   * card, a tile or a cell.
+   */
   interface Props {
     id: string;
     data: { readonly card: Card };
@@ -26,26 +30,32 @@
 
   const lab = getLab();
   const canvas = getCanvas();
-  // Beside the steps of a run, there is none.
+  // The canvas on the run page has no incident context.
   const incident = hasIncident() ? getIncident() : null;
   const fault = $derived(incident?.numberOf(id) ?? null);
 
   const card = $derived(data.card);
   const form = $derived(canvas.form);
-  /** The middle row has room for one cell beside the role. */
+  /**
+   * The replication position, if it is shown as a cell. The middle row has room for only one cell beside the role, and
+   * the member status takes priority. The timeline then moves to the footer.
+   */
   const history = $derived(card.member === null ? card.history : null);
   const footer = $derived(
     card.history === null || history !== null
       ? card.footer
       : `${card.history.name} ${card.history.term} · ${card.footer}`,
   );
-  const named = $derived(tagOf(canvas.faults, canvas.layout, id, canvas.shape));
-  /** The frame of a side already has its letter. */
-  const tag = $derived(canvas.shape === null ? named : { ...named, side: null });
+  const fullTag = $derived(tagOf(canvas.faults, canvas.layout, id, canvas.shape));
+  /**
+   * The tag to draw. When the layout depicts a partition, each side's frame already shows its letter, so the tag omits
+   * it.
+   */
+  const tag = $derived(canvas.shape === null ? fullTag : { ...fullTag, side: null });
   const label = $derived(
     [
       card.label,
-      ...(named.side === null ? [] : [labWords.links.side(named.side)]),
+      ...(fullTag.side === null ? [] : [labWords.links.side(fullTag.side)]),
       ...(tag.hidden === 0 ? [] : [labWords.links.badOf(tag.hidden)]),
     ].join('; '),
   );

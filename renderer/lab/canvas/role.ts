@@ -3,24 +3,26 @@ import type { DatabaseView, Replica, ReplicaKind } from '../../../shared/model/d
 import type { NodeView } from '../../../shared/model/node.ts';
 import { labWords } from '../words.ts';
 
+/** The emphasis of a cell on a node's card: a leader, normal, needing attention, or inactive. */
 export type Tone = 'lead' | 'plain' | 'warn' | 'off';
 
-/** The role of a node in one database. */
+/** The role of a node in one database, ready for display on the node's card. */
 export interface CardRole {
-  /** Id of the database. */
+  /** The id of the database. */
   readonly id: string;
   readonly short: string;
   readonly kind: ReplicaKind;
   readonly votes: boolean;
-  /** As the software prints it. If it does not respond, a word of our own, e.g. `unknown`. */
+  /** The role as the product prints it or, if the replica is unresponsive, Quorate's own label such as `unknown`. */
   readonly word: string;
   readonly tone: Tone;
-  /** `Store on node-2: follower, term 3` */
+  /** The tooltip, e.g. `Store on node-2: follower, term 3`. */
   readonly label: string;
-  /** The same for screen readers, beginning with the visible words: `Store follower on node-2, term 3`. */
+  /** The accessible name, which starts with the visible text, e.g. `Store follower on node-2, term 3`. */
   readonly spoken: string;
 }
 
+/** Quorate's own label for each kind of replica. */
 export const kindWords: Readonly<Record<ReplicaKind, string>> = {
   leader: 'leader',
   voter: 'voter',
@@ -37,8 +39,9 @@ export const kindWords: Readonly<Record<ReplicaKind, string>> = {
 };
 
 /**
- * The word next to a replica's glyph: the software's own word if the replica responds, otherwise ours. A backup is only
- * in sync if its source is known to be fine, whatever the backup says itself.
+ * Returns the label next to a replica's glyph: the product's own name for the role if the replica responds, otherwise
+ * Quorate's. A standby counts as in sync only if its source is known to be healthy, whatever the standby itself
+ * reports.
  */
 export function roleWord(replica: Replica, database: DatabaseView): string {
   if (replica.asking === true) return 'asking';
@@ -50,12 +53,15 @@ export function roleWord(replica: Replica, database: DatabaseView): string {
   return following?.state === 'behind' ? labWords.sync.behindBy(word, replica.sync?.behind ?? 0) : word;
 }
 
-/** The glyph of a role. A leader without a vote has the square glyph. */
+/** Returns the glyph for a role. A leader without a vote gets the square `active` glyph. */
 export function glyphOf(role: Pick<CardRole, 'kind' | 'votes'>): ReplicaKind {
   return role.kind === 'leader' && !role.votes ? 'active' : role.kind;
 }
 
-/** @param disagrees the replica names another leader than the rest */
+/**
+ * Builds the role that a node's card shows for one database.
+ * @param disagrees whether the replica reports a different leader than the others
+ */
 export function roleOf(
   node: NodeView,
   database: DatabaseView,
@@ -65,13 +71,19 @@ export function roleOf(
   const kind = replica?.kind ?? (node.state === 'running' ? 'none' : 'gone');
   const word = replica === undefined ? kindWords[kind] : roleWord(replica, database);
   const following = replica === undefined ? null : followingOf(replica, database);
-  const isAstray = following?.state === 'outOfSync';
+  const isOutOfSync = following?.state === 'outOfSync';
   const isOff = ['unknown', 'gone', 'stopped', 'none'].includes(kind);
-  const isOdd = kind === 'candidate' || disagrees || isAstray;
-  const tone: Tone = isOff ? 'off' : isOdd ? 'warn' : kind === 'leader' || kind === 'active' ? 'lead' : 'plain';
+  const needsAttention = kind === 'candidate' || disagrees || isOutOfSync;
+  const tone: Tone = isOff
+    ? 'off'
+    : needsAttention
+      ? 'warn'
+      : kind === 'leader' || kind === 'active'
+        ? 'lead'
+        : 'plain';
   const counter = database.traits.words.term;
   const term = replica === undefined || isOff || replica.term === null ? '' : `, ${counter} ${String(replica.term)}`;
-  const why = isAstray ? `: ${following.why}` : '';
+  const why = isOutOfSync ? `: ${following.why}` : '';
   return {
     id: database.id,
     short: database.short,
@@ -99,7 +111,7 @@ const severity: readonly ReplicaKind[] = [
   'none',
 ];
 
-/** The role that needs most attention. */
+/** Returns the role that needs most attention, or null if there are no roles. */
 export function weakestOf(roles: readonly CardRole[]): CardRole | null {
   const rank = (role: CardRole): number => (role.tone === 'warn' ? -1 : severity.indexOf(role.kind));
   return [...roles].sort((a, b) => rank(a) - rank(b))[0] ?? null;

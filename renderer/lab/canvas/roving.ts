@@ -1,21 +1,25 @@
 import { keyOf } from '../../lib/keys.ts';
 import { wayOf } from './canvas-keys.ts';
 
-/** The one button of a group that Tab reaches: the selected one, or else the first. */
+/**
+ * Returns the key of the only button in a group that Tab reaches (a roving tabindex): the selected one, or else the
+ * first.
+ */
 export function tabStop(keys: readonly string[], selected: string | null): string | undefined {
   return keys.find((key) => key === selected) ?? keys[0];
 }
 
 /**
- * Handles the keys of a button in a group: the arrows, Home and End select another one. In their order, so that none is
- * out of reach.
+ * The keydown handler for a button in such a group: the arrow keys, Home and End focus and click another button. The
+ * arrows follow DOM order instead of position, so that every button is reachable.
  */
 export function rove(event: KeyboardEvent & { readonly currentTarget: HTMLButtonElement }): void {
   const key = keyOf('node', event);
   if (key !== 'neighbour' && key !== 'ends') return;
-  const all = [...(event.currentTarget.closest('[role="group"]')?.querySelectorAll('button') ?? [])];
+  const buttons = [...(event.currentTarget.closest('[role="group"]')?.querySelectorAll('button') ?? [])];
   const step = ['left', 'up'].includes(wayOf(event)) ? -1 : 1;
-  const next = key === 'ends' ? all.at(event.key === 'Home' ? 0 : -1) : all[all.indexOf(event.currentTarget) + step];
+  const next =
+    key === 'ends' ? buttons.at(event.key === 'Home' ? 0 : -1) : buttons[buttons.indexOf(event.currentTarget) + step];
   event.preventDefault();
   next?.focus();
   next?.click();

@@ -1,10 +1,11 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** A segmented group of buttons, used for the controls in the corner of the canvas. */
   interface Props {
     /** Accessible name of the group. */
     name: string;
-    /** Buttons. */
+    /** The buttons. */
     children: Snippet;
   }
   let { name, children }: Props = $props();

@@ -10,6 +10,8 @@
   import Lines from './lines.svelte';
   import { busNetworks, busOf, maxTunnels, tunnelWires, type TunnelWire } from './wires.ts';
 
+  // The network lines of the Cluster view, with their labels: each network as a horizontal bus above the nodes, and the
+  // tunnels between nodes.
   const lab = getLab();
   const canvas = getCanvas();
 
@@ -21,54 +23,61 @@
           ...busOf(canvas.layout, canvas.places, index, all.length),
         })),
   );
-  /** Addresses that no node has now. Otherwise they are on the card of their node. */
+  /**
+   * The virtual IP addresses that no node holds. They are shown at the management network, and the others on their
+   * node's card.
+   */
   const unassigned = $derived(
     lab.view === null ? [] : movingAddresses(lab.view).filter(({ nodes }) => nodes.length === 0),
   );
   const tunnels = $derived(lab.layers.tunnels ? (lab.view?.tunnels ?? []) : []);
   const detailed = $derived(canvas.form === 'card' || canvas.form === 'small');
-  // With several rows, tunnels would cross each other and the networks.
-  const badge = $derived(
+  // Summarise the tunnels in a badge if there are too many, if nodes are small, or if there are several rows, where
+  // tunnels would cross each other and the networks.
+  const isSummarised = $derived(
     tunnels.length > maxTunnels || (tunnels.length > 0 && (!detailed || canvas.layout.rows.length > 1)),
   );
-  const focus = $derived(canvas.hovered ?? lab.node);
-  // Filter first, because a full mesh has very many tunnels.
+  const focusedNode = $derived(canvas.hovered ?? lab.node);
+  // With the badge, draw only the tunnels of the hovered or selected node, and those that are down. Filter before
+  // routing, because a full mesh has very many tunnels.
   const drawn = $derived.by((): readonly TunnelView[] => {
-    if (!badge) return tunnels;
-    // Cells have no lines.
+    if (!isSummarised) return tunnels;
+    // Nodes drawn as cells get no lines.
     if (canvas.form === 'cell') return [];
-    return tunnels.filter(({ from, to, state }) => from === focus || to === focus || (detailed && state === 'down'));
+    return tunnels.filter(
+      ({ from, to, state }) => from === focusedNode || to === focusedNode || (detailed && state === 'down'),
+    );
   });
   const wires = $derived(tunnelWires(canvas.layout, canvas.places, drawn));
-  const group = $derived.by(() => {
+  const nodeSummary = $derived.by(() => {
     const states = [...lab.cards.values()].map((card) => card.state);
     const bad = [...new Set(states)].filter((state) => state !== 'running');
     const parts = bad.map((state) => `${String(states.filter((one) => one === state).length)} ${state}`);
     return [count(states.length, 'node'), ...parts].join(', ');
   });
-  const down = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
+  const downCount = $derived(tunnels.filter((tunnel) => tunnel.state === 'down').length);
   const hasGaps = $derived(
     canvas.form === 'card' && canvas.zoom > 0.97 && canvas.layout.pitch.width >= formPitch.card.width,
   );
   /** Whether the label of the network and the number of tunnels fit at the two ends of the line. */
   const isLong = $derived(canvas.layout.bounds.width * canvas.zoom >= (detailed ? 440 : 560));
   // Whether there is room for a label next to every line.
-  const roomy = $derived(hasGaps && lab.faults.sides === null && canvas.layout.rows.length === 1);
+  const hasRoomForAllLabels = $derived(hasGaps && lab.faults.sides === null && canvas.layout.rows.length === 1);
   /** Whether there is room for a label next to this line. */
   const hasRoom = (wire: TunnelWire): boolean =>
     // "unknown" is wider than the gap between two cards.
     wire.path.includes('C') ? canvas.zoom > 0.85 : hasGaps && wire.state !== 'unknown';
-  const labels = $derived(canvas.form === 'card' || canvas.form === 'small');
-  const dimmed = (wire: TunnelWire): boolean =>
+  const showsLabels = $derived(canvas.form === 'card' || canvas.form === 'small');
+  const isDimmed = (wire: TunnelWire): boolean =>
     canvas.hovered !== null && wire.from !== canvas.hovered && wire.to !== canvas.hovered;
-  const stateOf = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
+  const getNodeState = (node: string): string => lab.cards.get(node)?.state ?? 'unknown';
   const type = $derived(capitalised(tunnels[0]?.type ?? ''));
-  const wordOf = (wire: TunnelWire): string =>
+  const getTunnelLabel = (wire: TunnelWire): string =>
     wire.state === 'up' ? type : wire.state === 'half' ? 'one end' : wire.state === 'down' ? 'down' : 'unknown';
 </script>
 
 {#snippet tunnelCount()}
-  {type}, {count(tunnels.length, 'tunnel')}{#if down > 0}, <b>{down} down</b>{/if}
+  {type}, {count(tunnels.length, 'tunnel')}{#if downCount > 0}, <b>{downCount} down</b>{/if}
 {/snippet}
 
 <Lines>
@@ -76,20 +85,20 @@
     <path class="bus" d={bus.path} />
     {#each bus.drops as drop (drop.node)}
       <path
-        class="drop {stateOf(drop.node)}"
+        class="drop {getNodeState(drop.node)}"
         class:faded={canvas.hovered !== null && canvas.hovered !== drop.node}
         d={drop.path}
       />
-      <circle class="ring {stateOf(drop.node)}" cx={drop.ring.x} cy={drop.ring.y} r={4 * canvas.inverse} />
+      <circle class="ring {getNodeState(drop.node)}" cx={drop.ring.x} cy={drop.ring.y} r={4 * canvas.inverse} />
     {/each}
   {/each}
   {#each wires as wire (wire.key)}
-    <!-- The side panel also lists the tunnels, for the keyboard. -->
+    <!-- Mouse only: keyboard users select tunnels in the side panel. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
       class="tunnel {wire.state}"
-      class:thin={badge}
-      class:faded={dimmed(wire)}
+      class:thin={isSummarised}
+      class:faded={isDimmed(wire)}
       class:selected={lab.link === wire.key}
       onclick={(event) => {
         event.stopPropagation();
@@ -98,7 +107,7 @@
     >
       <path class="hit" d={wire.path} />
       <path class="outer" d={wire.path} />
-      {#if !badge && (wire.state === 'up' || wire.state === 'unknown')}<path class="core" d={wire.path} />{/if}
+      {#if !isSummarised && (wire.state === 'up' || wire.state === 'unknown')}<path class="core" d={wire.path} />{/if}
     </g>
   {/each}
 </Lines>
@@ -117,11 +126,13 @@
         </span>
       {/each}
     {/if}
-    {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim more">{group}</span>{/if}
-    {#if index === 0 && badge && !isLong}<span class="more">{@render tunnelCount()}</span>{/if}
+    {#if index === 0 && (canvas.form === 'tile' || canvas.form === 'cell')}<span class="dim more">
+        {nodeSummary}
+      </span>{/if}
+    {#if index === 0 && isSummarised && !isLong}<span class="more">{@render tunnelCount()}</span>{/if}
   </span>
 {/each}
-{#if badge && isLong && buses[0]}
+{#if isSummarised && isLong && buses[0]}
   <span
     class="label end"
     style="left:{canvas.layout.bounds.x + canvas.layout.bounds.width - 16}px;top:{buses[0].start.y}px"
@@ -129,11 +140,11 @@
     {@render tunnelCount()}
   </span>
 {/if}
-{#if labels}
+{#if showsLabels}
   {#each wires as wire (wire.key)}
-    {#if (wire.state === 'up' ? roomy : hasRoom(wire)) && !badge}
-      <span class="wire {wire.state}" class:faded={dimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
-        {wordOf(wire)}
+    {#if (wire.state === 'up' ? hasRoomForAllLabels : hasRoom(wire)) && !isSummarised}
+      <span class="wire {wire.state}" class:faded={isDimmed(wire)} style="left:{wire.label.x}px;top:{wire.label.y}px">
+        {getTunnelLabel(wire)}
       </span>
     {/if}
   {/each}
@@ -241,7 +252,7 @@
     transform: scale(var(--inverse)) translate(0, -24px);
     transform-origin: 0 0;
   }
-  /* Left of the button for the side panel. */
+  /* Leave room for the side panel's button at the right. */
   .label.end {
     transform: translateX(-100%) scale(var(--inverse)) translate(-40px, -24px);
     transform-origin: 100% 0;

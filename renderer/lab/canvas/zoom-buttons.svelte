@@ -6,12 +6,13 @@
   import Icon from '../../parts/icon.svelte';
   import Segments from './segments.svelte';
 
+  /** The zoom controls in the corner of the Cluster and Network views: out, 100 %, in, and fit everything. */
   interface Props {
-    /** 1 is 100 %. */
+    /** The current zoom factor, where 1 is 100 %. */
     zoom: number;
     zoomBy: (factor: number) => void;
     fit: () => void;
-    /** More buttons. */
+    /** Further buttons, appended to the group. */
     children?: Snippet;
   }
   let { zoom, zoomBy, fit, children }: Props = $props();

@@ -10,18 +10,19 @@
   import { getCanvas } from '../canvas-state.svelte.ts';
   import { rove, tabStop } from '../roving.ts';
 
+  // The labels on the lines of faulty links in the Cluster view. Each is a button that selects the link's two nodes.
   const lab = getLab();
   const canvas = getCanvas();
   const labelled = $derived(canvas.routes.flatMap(({ link, label }) => (label === null ? [] : [{ link, label }])));
   let focused = $state<string | null>(null);
-  const stop = $derived(
+  const tabStopKey = $derived(
     tabStop(
       labelled.map(({ link }) => link.key),
       focused,
     ),
   );
 
-  const iconOf = ({ loss, delayMs }: BadLink) => (loss === 100 ? X : delayMs > 0 ? Timer : loss > 0 ? Percent : Gauge);
+  const getIcon = ({ loss, delayMs }: BadLink) => (loss === 100 ? X : delayMs > 0 ? Timer : loss > 0 ? Percent : Gauge);
 </script>
 
 {#if labelled.length > 0}
@@ -34,7 +35,7 @@
         title={name}
         aria-label={name}
         aria-pressed={lab.isPair(link.from, link.to)}
-        tabindex={stop === link.key ? 0 : -1}
+        tabindex={tabStopKey === link.key ? 0 : -1}
         onkeydown={rove}
         onfocus={() => (focused = link.key)}
         onclick={(event) => {
@@ -42,7 +43,7 @@
           lab.selectPair(link.from, link.to);
         }}
       >
-        <Icon icon={iconOf(link)} size={12} />{label.hasText ? link.short : ''}
+        <Icon icon={getIcon(link)} size={12} />{label.hasText ? link.short : ''}
       </button>
     {/each}
   </div>

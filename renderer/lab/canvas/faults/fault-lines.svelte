@@ -4,6 +4,7 @@
   import Lines from '../lines.svelte';
   import { pathsOf } from './routes.ts';
 
+  // The arrows between nodes in the Cluster view that mark links with an injected fault, such as loss or delay.
   const lab = getLab();
   const canvas = getCanvas();
 </script>
@@ -11,7 +12,7 @@
 <Lines>
   {#each canvas.routes as { link, points } (link.key)}
     {@const { line, heads } = pathsOf(points, link.isBothWays, 8 * canvas.inverse)}
-    <!-- Its label is a button, and the side panel lists it, for the keyboard. -->
+    <!-- Mouse only: keyboard users select the link by its label, which is a button, or in the side panel. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
       class={['fault', { lost: link.loss === 100, selected: lab.isPair(link.from, link.to) }]}

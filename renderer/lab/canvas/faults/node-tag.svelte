@@ -4,9 +4,10 @@
   import { labWords } from '../../words.ts';
   import type { FaultTag } from './tags.ts';
 
+  /** The tags on a node's card: its side of a partition, and the number of its faulty links if not all are drawn. */
   interface Props {
     tag: FaultTag;
-    /** Whether there is room for words. */
+    /** Whether there is room for the full text instead of only the side's letter. */
     whole: boolean;
   }
   let { tag, whole }: Props = $props();

@@ -1,7 +1,7 @@
 import type { Size } from '../form.ts';
 import type { Point } from '../layout.ts';
 
-/** An area of the canvas, in world units. */
+/** A rectangle on the canvas, in world units (pixels at a zoom of 100 %). */
 export interface Rect {
   readonly left: number;
   readonly top: number;
@@ -9,12 +9,12 @@ export interface Rect {
   readonly bottom: number;
 }
 
-/** The area of this size with its middle at a point. */
+/** Returns the rectangle of the given size that is centred on a point. */
 export function around({ x, y }: Point, { width, height }: Size): Rect {
   return { left: x - width / 2, top: y - height / 2, right: x + width / 2, bottom: y + height / 2 };
 }
 
-/** The smallest area that contains all points, with a margin on each side. */
+/** Returns the smallest rectangle that contains all points, enlarged by a margin on each side. */
 export function spanning(points: readonly Point[], margin: Size = { width: 0, height: 0 }): Rect {
   const xs = points.map(({ x }) => x);
   const ys = points.map(({ y }) => y);
@@ -26,7 +26,7 @@ export function spanning(points: readonly Point[], margin: Size = { width: 0, he
   };
 }
 
-/** Areas that only touch do not overlap. */
+/** Whether two rectangles overlap. Rectangles that only touch do not. */
 export function overlap(a: Rect, b: Rect): boolean {
   return a.left < b.right - 0.5 && b.left < a.right - 0.5 && a.top < b.bottom - 0.5 && b.top < a.bottom - 0.5;
 }

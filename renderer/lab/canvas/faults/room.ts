@@ -5,7 +5,7 @@ import { spanning, type Rect } from './rects.ts';
 import { routesOf, type Wanted } from './routes.ts';
 import type { Room } from './ways.ts';
 
-/** The canvas as it is drawn now. */
+/** The geometry of the canvas as currently drawn, from which the lines of faulty links are routed. */
 export interface Drawn {
   readonly layout: Layout;
   readonly places: ReadonlyMap<string, Point>;
@@ -17,21 +17,21 @@ export interface Drawn {
 }
 
 /**
- * The room that the layout leaves for the lines of bad links.
- * @param hasFrames the names of hosts are above the nodes
+ * Returns the free space that the layout leaves for the lines of faulty links.
+ * @param hasFrames whether host frames with their names take the space above the nodes
  */
 export function roomOf({ layout, places, drawnBox: box, inverse: scale }: Drawn, hasFrames: boolean): Room {
-  const isTaken = hasFrames || layout.base === 'tile' || layout.links?.shape === 'row';
+  const isSpaceAboveTaken = hasFrames || layout.base === 'tile' || layout.links?.shape === 'row';
   return {
     box,
     scale,
-    above: isTaken ? 0 : busRise(layout.base) - Math.max(box.height, formBox[layout.base].height) / 2,
+    above: isSpaceAboveTaken ? 0 : busRise(layout.base) - Math.max(box.height, formBox[layout.base].height) / 2,
     lastRow: Math.max(...[...places.values()].map(({ y }) => y)),
     arcs: layout.base === 'tile' ? 0 : arcsBelow(layout),
   };
 }
 
-/** The areas of the labels of replication. */
+/** Lists the rectangles of the replication labels, which the lines of faulty links must avoid. */
 export function textsOf({ arrows, inverse }: Drawn): readonly Rect[] {
   return arrows.map(({ label: { x, y, width } }) =>
     spanning(
@@ -44,7 +44,10 @@ export function textsOf({ arrows, inverse }: Drawn): readonly Rect[] {
   );
 }
 
-/** How far the lines of these links and their labels reach below the nodes and their tunnels, in world units. */
+/**
+ * Returns how far the lines of these faulty links and their labels reach below the nodes and their tunnels, in world
+ * units.
+ */
 export function depthOf(links: readonly Wanted[], drawn: Drawn, hasFrames: boolean): number {
   const room = roomOf(drawn, hasFrames);
   const floor = room.lastRow + drawn.layout.box.height / 2 + arcsBelow(drawn.layout);

@@ -3,7 +3,7 @@ import type { Point } from '../layout.ts';
 import { around, overlap, spanning, type Rect } from './rects.ts';
 import { waysBetween, type Room, type Way } from './ways.ts';
 
-/** A line that is to be drawn between two nodes. */
+/** A faulty link for which a line is to be drawn between two nodes. */
 export interface Wanted {
   readonly from: string;
   readonly to: string;
@@ -11,24 +11,30 @@ export interface Wanted {
   readonly short: string;
 }
 
-/** A line, and the middle of its label in world units. */
+/** The routed line of a faulty link, and the centre of its label, in world units. */
 export interface Route<Link> {
   readonly link: Link;
   readonly points: Way;
-  /** Null if there is no room. With little room, the label is only an icon. */
+  /**
+   * The label's position, or null if there is no room. With little room, the label is only an icon (`hasText` is
+   * false).
+   */
   readonly label: (Point & { readonly hasText: boolean }) | null;
 }
 
-/** Size of a label in CSS pixels, estimated for wide fonts. */
+/** Estimates the size of a label in CSS pixels, allowing for wide fonts. */
 export const labelSize = (text: string): Size => ({ width: text === '' ? 20 : 30 + text.length * 7.2, height: 18 });
 
-/** What makes a way worse, in CSS pixels of length. */
+/**
+ * The penalties for a candidate path, expressed as extra length in CSS pixels: for hitting a node, running along a
+ * line, losing the label or its text, hitting a text, crossing a line, and per pixel below the nodes.
+ */
 const costs = { node: 20_000, line: 6000, noLabel: 5000, noText: 2500, text: 2000, crossing: 150, depth: 12 };
 
 /**
- * Finds a way for each line that avoids the nodes, the texts and the other lines, with a free place for its label.
- * Short lines choose first.
- * @param texts what is already written on the canvas
+ * Routes the lines of faulty links on the canvas. Each gets the cheapest path that avoids the nodes, the texts and the
+ * lines routed before it, with a free spot for its label. Short lines are routed first.
+ * @param texts the rectangles of the texts already on the canvas
  */
 export function routesOf<Link extends Wanted>(
   links: readonly Link[],
@@ -36,98 +42,115 @@ export function routesOf<Link extends Wanted>(
   room: Room,
   texts: readonly Rect[],
 ): readonly Route<Link>[] {
-  const taken: Taken = { nodes: [...places.values()].map((at) => around(at, room.box)), texts: [...texts], lines: [] };
+  const occupied: OccupiedAreas = {
+    nodes: [...places.values()].map((at) => around(at, room.box)),
+    texts: [...texts],
+    lines: [],
+  };
   const placed = links.flatMap((link) => {
     const [from, to] = [places.get(link.from), places.get(link.to)];
     return from === undefined || to === undefined ? [] : [{ link, from, to }];
   });
   const routes = placed
-    .toSorted((a, b) => lengthOf([a.from, a.to]) - lengthOf([b.from, b.to]))
+    .toSorted((a, b) => getLength([a.from, a.to]) - getLength([b.from, b.to]))
     .map(({ link, from, to }): Route<Link> => {
-      const tried = waysBetween(from, to, room).map((points) => {
-        const label = labelOn(points, link.short, taken, room.scale);
-        return { points, label, cost: costOf(points, label, taken, room) };
+      const candidates = waysBetween(from, to, room).map((points) => {
+        const label = findLabelSpot(points, link.short, occupied, room.scale);
+        return { points, label, cost: getPathCost(points, label, occupied, room) };
       });
-      const { points, label } = tried.reduce((best, next) => (next.cost < best.cost ? next : best));
-      taken.lines.push(...partsOf(points, room.scale));
-      if (label !== null) taken.texts.push(labelRect(label, label.hasText ? link.short : '', room.scale));
+      const { points, label } = candidates.reduce((best, next) => (next.cost < best.cost ? next : best));
+      occupied.lines.push(...getSegmentRects(points, room.scale));
+      if (label !== null) occupied.texts.push(getLabelRect(label, label.hasText ? link.short : '', room.scale));
       return { link, points, label };
     });
   return links.flatMap((link) => routes.filter((route) => route.link === link));
 }
 
-interface Taken {
+interface OccupiedAreas {
   readonly nodes: readonly Rect[];
   readonly texts: Rect[];
   readonly lines: Rect[];
 }
 
-const pairsOf = (way: Way) => way.slice(1).map((end, index) => [way[index] ?? end, end] as const);
+const listSegments = (path: Way) => path.slice(1).map((end, index) => [path[index] ?? end, end] as const);
 
-const lengthOf = (way: Way): number =>
-  pairsOf(way).reduce((sum, [a, b]) => sum + Math.abs(b.x - a.x) + Math.abs(b.y - a.y), 0);
+const getLength = (path: Way): number =>
+  listSegments(path).reduce((sum, [a, b]) => sum + Math.abs(b.x - a.x) + Math.abs(b.y - a.y), 0);
 
-/** Each straight part as a thin area. */
-function partsOf(way: Way, scale: number): readonly Rect[] {
-  return pairsOf(way).map(([a, b]) =>
+/** Returns each straight segment of a path as a thin rectangle. */
+function getSegmentRects(path: Way, scale: number): readonly Rect[] {
+  return listSegments(path).map(([a, b]) =>
     spanning([a, b], a.y === b.y ? { width: 0, height: 2 * scale } : { width: 2 * scale, height: 0 }),
   );
 }
 
-function labelRect(at: Point, text: string, scale: number): Rect {
+function getLabelRect(at: Point, text: string, scale: number): Rect {
   const { width, height } = labelSize(text);
   return around(at, { width: width * scale, height: height * scale });
 }
 
-/** The first free place, from the middle of the longest part outwards. */
-function labelOn(way: Way, text: string, { nodes, texts, lines }: Taken, scale: number): Route<unknown>['label'] {
-  const spots = pairsOf(way)
-    .toSorted((a, b) => lengthOf(b) - lengthOf(a))
+/**
+ * Finds the first free spot for a label, from the middle of the longest segment outwards. If the text fits nowhere,
+ * tries the icon alone.
+ */
+function findLabelSpot(
+  path: Way,
+  text: string,
+  { nodes, texts, lines }: OccupiedAreas,
+  scale: number,
+): Route<unknown>['label'] {
+  const spots = listSegments(path)
+    .toSorted((a, b) => getLength(b) - getLength(a))
     .flatMap(([a, b]) =>
       [0.5, 0.35, 0.65, 0.2, 0.8].map((part) => ({ x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part })),
     );
-  const heads = [...way.slice(0, 1), ...way.slice(-1)].map((end) =>
+  const heads = [...path.slice(0, 1), ...path.slice(-1)].map((end) =>
     around(end, { width: 18 * scale, height: 18 * scale }),
   );
   const others = [...nodes, ...texts, ...lines, ...heads];
   for (const hasText of [true, false]) {
     const free = spots.find((at) => {
-      const own = labelRect(at, hasText ? text : '', scale);
-      return !others.some((other) => overlap(own, other));
+      const rect = getLabelRect(at, hasText ? text : '', scale);
+      return !others.some((other) => overlap(rect, other));
     });
     if (free !== undefined) return { ...free, hasText };
   }
   return null;
 }
 
-function costOf(way: Way, label: Route<unknown>['label'], taken: Taken, { box, scale, lastRow }: Room): number {
-  const isLevel = ({ left, right, top, bottom }: Rect) => right - left > bottom - top;
-  const hits = partsOf(way, scale).flatMap((part) => [
-    ...taken.nodes.filter((node) => overlap(part, node)).map(() => costs.node),
-    ...taken.texts.filter((text) => overlap(part, text)).map(() => costs.text),
-    ...taken.lines
+function getPathCost(
+  path: Way,
+  label: Route<unknown>['label'],
+  occupied: OccupiedAreas,
+  { box, scale, lastRow }: Room,
+): number {
+  const isHorizontal = ({ left, right, top, bottom }: Rect) => right - left > bottom - top;
+  const hits = getSegmentRects(path, scale).flatMap((part) => [
+    ...occupied.nodes.filter((node) => overlap(part, node)).map(() => costs.node),
+    ...occupied.texts.filter((text) => overlap(part, text)).map(() => costs.text),
+    ...occupied.lines
       .filter((line) => overlap(part, line))
-      .map((line) => (isLevel(line) === isLevel(part) ? costs.line : costs.crossing)),
+      .map((line) => (isHorizontal(line) === isHorizontal(part) ? costs.line : costs.crossing)),
   ]);
-  // What is below the nodes has to make room, so that everything gets smaller.
-  const depth = Math.max(0, spanning(way).bottom - lastRow - box.height / 2);
-  const ofLabel = label === null ? costs.noLabel : label.hasText ? 0 : costs.noText;
-  return hits.reduce((sum, cost) => sum + cost, ofLabel + (lengthOf(way) + depth * costs.depth) / scale);
+  // Penalise depth: a line below the nodes makes the picture taller, and so everything smaller.
+  const depth = Math.max(0, spanning(path).bottom - lastRow - box.height / 2);
+  const labelCost = label === null ? costs.noLabel : label.hasText ? 0 : costs.noText;
+  return hits.reduce((sum, cost) => sum + cost, labelCost + (getLength(path) + depth * costs.depth) / scale);
 }
 
 /**
- * The line and its heads as paths of SVG.
- * @param isBothWays it also has a head at its start
- * @param size of a head in world units
+ * Returns the SVG paths of a line and its arrowheads.
+ * @param isBothWays whether the line also has an arrowhead at its start
+ * @param size the size of an arrowhead in world units
  */
-export function pathsOf(way: Way, isBothWays: boolean, size: number): { line: string; heads: string } {
+export function pathsOf(path: Way, isBothWays: boolean, size: number): { line: string; heads: string } {
   const head = ([tip, before]: Way): string => {
     if (tip === undefined || before === undefined) return '';
     const [dx, dy] = [Math.sign(before.x - tip.x) * size, Math.sign(before.y - tip.y) * size];
     return `M${tip.x} ${tip.y}l${dx - dy * 0.6} ${dy - dx * 0.6}l${dy * 1.2} ${dx * 1.2}Z`;
   };
   return {
-    line: `M${way.map(({ x, y }) => `${x} ${y}`).join('L')}`,
-    heads: head(way.toReversed()) + (isBothWays ? head(way) : ''),
+    line: `M${path.map(({ x, y }) => `${x} ${y}`).join('L')}`,
+    heads: head(path.toReversed()) + (isBothWays ? head(path) : ''),
   };
 }

@@ -1,34 +1,34 @@
 import type { Size } from '../form.ts';
 import type { Point } from '../layout.ts';
 
-/** Where lines can run. All distances are in world units. */
+/** The free space in which the lines of faulty links can run on the canvas. All distances are in world units. */
 export interface Room {
-  /** Size of a node as it is drawn now. */
+  /** The size of a node as currently drawn. */
   readonly box: Size;
   /** World units per CSS pixel. */
   readonly scale: number;
   /** The free height above a row. */
   readonly above: number;
-  /** The centre of the lowest row, and the height of the tunnels below it. */
+  /** The y coordinate of the lowest row's centre, and (`arcs`) the height of the tunnels below it. */
   readonly lastRow: number;
   readonly arcs: number;
 }
 
-/** From the edge of one node to the edge of another. Each part is level or upright. */
+/** A path from the edge of one node to the edge of another. Each segment is horizontal or vertical. */
 export type Way = readonly Point[];
 
-/** Distance between two level lines in CSS pixels, which is enough for their labels. */
-const lanePitch = 22;
+/** The distance between two horizontal lines, which leaves room for their labels. */
+const lanePitchPx = 22;
 
 /**
- * Where a line can leave a node, as parts of its width from its centre. The centre has the line to the network, and
- * tunnels leave at 0.33.
+ * The points at which a line can leave a node, as fractions of its width from its centre. They avoid the centre, where
+ * the line to the network starts, and 0.33, where tunnels start.
  */
 const insets = [0.24, 0.14, 0.06, 0.42];
 
-/** The ways that a line between two nodes can take. Some may cross other nodes. */
+/** Lists the candidate paths for a line between two nodes. Some may cross other nodes, so the caller scores them. */
 export function waysBetween(from: Point, to: Point, room: Room): readonly Way[] {
-  if (from.y > to.y) return waysBetween(to, from, room).map((way) => way.toReversed());
+  if (from.y > to.y) return waysBetween(to, from, room).map((path) => path.toReversed());
   const { box } = room;
   const towards = to.x < from.x ? -1 : 1;
   const ends = insets.map((inset) => ({
@@ -36,17 +36,20 @@ export function waysBetween(from: Point, to: Point, room: Room): readonly Way[] 
     end: to.x - towards * inset * box.width,
   }));
   return [
-    ...(Math.abs(to.x - from.x) < box.width ? stacked(from, to, room) : []),
+    ...(Math.abs(to.x - from.x) < box.width ? listStackedPaths(from, to, room) : []),
     ...ends.flatMap(({ start, end }) => [
-      ...brackets({ x: start, y: from.y }, { x: end, y: to.y }, room),
-      ...steps({ x: start, y: from.y }, { x: end, y: to.y }, to.x - towards * (box.width / 2), room),
+      ...listBracketPaths({ x: start, y: from.y }, { x: end, y: to.y }, room),
+      ...listStepPaths({ x: start, y: from.y }, { x: end, y: to.y }, to.x - towards * (box.width / 2), room),
     ]),
-    ...corners(from, to, room),
+    ...listCornerPaths(from, to, room),
   ];
 }
 
-/** Above both nodes, or below both. @param from and `to` are where the line leaves, at the height of the centres */
-function brackets(from: Point, to: Point, { box, scale, above, lastRow, arcs }: Room): readonly Way[] {
+/**
+ * Lists the U-shaped paths that run above both nodes or below both. `from` and `to` are where the line leaves each
+ * node, at the height of its centre.
+ */
+function listBracketPaths(from: Point, to: Point, { box, scale, above, lastRow, arcs }: Room): readonly Way[] {
   const half = box.height / 2;
   const bracket = (side: 1 | -1, y: number): Way => [
     { x: from.x, y: from.y + side * half },
@@ -57,33 +60,33 @@ function brackets(from: Point, to: Point, { box, scale, above, lastRow, arcs }: 
   const first = to.y + half + (to.y >= lastRow ? arcs : 0) + 14 * scale;
   return [
     ...(above >= 26 * scale ? [bracket(-1, from.y - half - above / 2 - scale)] : []),
-    // Between rows of tiles, there is only room for a line.
+    // Between rows of tiles there is room for a line, but not for a label.
     ...(to.y < lastRow ? [bracket(1, to.y + half + 7 * scale)] : []),
-    ...[0, 1, 2, 3].map((lane) => bracket(1, first + lane * lanePitch * scale)),
+    ...[0, 1, 2, 3].map((lane) => bracket(1, first + lane * lanePitchPx * scale)),
   ];
 }
 
 /**
- * Down from the upper node and into the lower one from above.
- * @param edge the side of the lower node that faces the upper one
+ * Lists the paths that go down from the upper node and enter the lower one from above.
+ * @param edge the x coordinate of the lower node's side that faces the upper one
  */
-function steps(from: Point, to: Point, edge: number, { box, scale }: Room): readonly Way[] {
+function listStepPaths(from: Point, to: Point, edge: number, { box, scale }: Room): readonly Way[] {
   const start = { x: from.x, y: from.y + box.height / 2 };
   const end = { x: to.x, y: to.y - box.height / 2 };
   const gap = end.y - start.y;
   if (gap <= 0) return [];
-  const near = Math.min(gap / 2, 14 * scale);
-  const [upper, lower] = [start.y + near, end.y - near];
+  const clearance = Math.min(gap / 2, 14 * scale);
+  const [upper, lower] = [start.y + clearance, end.y - clearance];
   const between = edge + Math.sign(edge - to.x) * 6 * scale;
   return [
     ...[upper, lower].map((y) => [start, { x: start.x, y }, { x: end.x, y }, end]),
-    // Past the rows in between.
+    // This path runs beside the lower node's column, to pass the rows in between.
     [start, { x: start.x, y: upper }, { x: between, y: upper }, { x: between, y: lower }, { x: end.x, y: lower }, end],
   ];
 }
 
-/** For a node above the other: straight down, or around at the right. */
-function stacked(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
+/** Lists the paths for a node directly above the other: straight down, or around at the right. */
+function listStackedPaths(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
   const middle = (from.x + to.x) / 2;
   const free = (box.width - Math.abs(to.x - from.x)) / 2;
   const straight = [-0.5, 0.5].map((part) => [
@@ -103,9 +106,10 @@ function stacked(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
 }
 
 /**
- * For nodes that are offset both ways, as in a tree: out of the top or bottom of one, and into the side of the other.
+ * Lists the L-shaped paths for nodes that are offset in both directions, as in a tree: out of the top or bottom of one,
+ * and into the side of the other.
  */
-function corners(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
+function listCornerPaths(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
   if (Math.abs(to.x - from.x) < box.width) return [];
   const corner = (leaves: Point, enters: Point): readonly Way[] => {
     const [right, down] = [Math.sign(enters.x - leaves.x), Math.sign(enters.y - leaves.y)];
@@ -114,5 +118,5 @@ function corners(from: Point, to: Point, { box, scale }: Room): readonly Way[] {
     const end = { x: enters.x - (right * box.width) / 2, y };
     return (y - start.y) * down < 12 * scale ? [] : [[start, { x: start.x, y }, end]];
   };
-  return [...corner(from, to), ...corner(to, from).map((way) => way.toReversed())];
+  return [...corner(from, to), ...corner(to, from).map((path) => path.toReversed())];
 }

@@ -11,6 +11,8 @@
   import { pillPitch, portPills, summaryAt, summaryOf } from './logical.ts';
   import { logicalWords } from './words.ts';
 
+  // The layer below the nodes in the Cluster view of an OVN lab: each node's workload ports, and a summary of the
+  // logical switches and routers.
   const lab = getLab();
   const canvas = getCanvas();
   const words = labWords.entities;
@@ -18,36 +20,36 @@
   const logical = $derived(canvas.places.size === 0 ? undefined : lab.view?.logical);
   const pills = $derived.by(() => {
     const { layout, places, floor } = canvas;
-    const runs = (node: string) => lab.cards.get(node)?.state === 'running';
-    return logical === undefined ? [] : portPills({ layout, places, floor, runs }, logical);
+    const isRunning = (node: string) => lab.cards.get(node)?.state === 'running';
+    return logical === undefined ? [] : portPills({ layout, places, floor, runs: isRunning }, logical);
   });
-  const old = $derived(logical?.nb.answers === false);
-  /** Characters that fit next to the button. */
-  const room = $derived((canvas.screen.width - (old ? 320 : 220)) / 8);
-  const summary = $derived(logical === undefined ? '' : summaryOf(logical, room));
+  const isStale = $derived(logical?.nb.answers === false);
+  /** The number of characters of the summary that fit next to the button. */
+  const maxSummaryChars = $derived((canvas.screen.width - (isStale ? 320 : 220)) / 8);
+  const summary = $derived(logical === undefined ? '' : summaryOf(logical, maxSummaryChars));
 </script>
 
-<!-- Only what is true of any network. How it is connected is for the Network view. -->
+<!-- Show only what works for any logical network. The topology is left to the Network view. -->
 {#if logical !== undefined}
   <Lines dotted>
     {#each pills as { key, isOff, path } (key)}<path class:off={isOff} d={path} />{/each}
   </Lines>
   {#each pills as { key, name, detail, place, isOff } (key)}
-    <PortPill {name} state={detail} {place} room={pillPitch(canvas.layout) - 6} off={isOff} {old} />
+    <PortPill {name} state={detail} {place} room={pillPitch(canvas.layout) - 6} off={isOff} old={isStale} />
   {/each}
   {#if summary !== ''}
     <BeneathNote x={canvas.center} y={summaryAt(canvas.floor, canvas.inverse)} plain>
-      <span class="sub">{summary}{old ? ` · ${networkWords.side.lastKnown}` : ''}</span>
+      <span class="sub">{summary}{isStale ? ` · ${networkWords.side.lastKnown}` : ''}</span>
       {#if lab.recipe?.hasNetwork}
         <button class="nopan" onclick={() => lab.showCanvas('network')}>{networkWords.views.open}</button>
       {/if}
     </BeneathNote>
-    <!-- A deploy that is still running may create a switch. -->
-  {:else if lab.view?.runId === null || old}
+    <!-- Do not report a missing switch during a run, because a deploy may still create one. -->
+  {:else if lab.view?.runId === null || isStale}
     <BeneathNote x={canvas.center} y={canvas.floor + 36}>
       {#if logical.nb.observedAt === null}
         {words.noResponseYet(logicalWords.source)}
-      {:else if old}
+      {:else if isStale}
         {words.silent(logicalWords.source)}
       {:else}
         <b>{logicalWords.noSwitch}</b> {logicalWords.isEmpty} <code><Unbroken text={firstCommand(lab.recipe)} /></code>

@@ -7,28 +7,29 @@ import type { Layout, Point } from '../layout.ts';
 
 /** Whether the lab has a logical network, described by OVN's Northbound database. */
 export const hasLogical = (view: LabView): boolean =>
-  // The databases of a recipe folder can have any id.
+  // Exclude labs from recipe folders (which have a `recipeVersion`), because their databases can have any id, including
+  // `nb`.
   view.request.recipeVersion === undefined && view.databases.some(({ id }) => id === 'nb');
 
-/** One workload port below its node, or several. */
+/** A pill below a node in the Cluster view. It shows one workload port, or the number of ports if they do not fit. */
 export interface PortPill {
   readonly key: string;
   readonly name: string;
-  /** The address, or what is wrong. */
+  /** The port's address, or what is wrong with it. */
   readonly detail: string;
   readonly place: Point;
-  /** It has no connection. */
+  /** Whether the port is down or its node is not running. */
   readonly isOff: boolean;
-  /** The line from its node. */
+  /** The SVG path of the line from its node. */
   readonly path: string;
 }
 
-/** Distances from the arcs to the middle of the ports and of the summary, in world units. */
+/** The distances from the tunnel arcs down to the centre of the ports and of the summary, in world units. */
 const drop = { ports: 24, summary: 56 };
 
 /**
- * Height of the logical layer below the arcs, in world units. It is the same for every network, so that no network
- * changes the nodes' layout.
+ * The height of the logical layer below the arcs, in world units. It is constant, so that a change of the logical
+ * network never moves the nodes.
  */
 export const logicalHeight = drop.summary + 14;
 
@@ -37,14 +38,15 @@ const drawsPorts = (layout: Layout): boolean =>
   layout.rows.length <= 1 && (layout.base === 'card' || layout.base === 'small');
 
 /**
- * Ports keep their size on the screen, so the summary stays a line below them at any zoom.
- * @param floor where the arcs end
+ * Returns the y coordinate of the summary. Ports keep their size on the screen, so it is kept one line below them at
+ * any zoom.
+ * @param floor the y coordinate at which the tunnel arcs end
  * @param scale world units per CSS pixel
  */
 export const summaryAt = (floor: number, scale: number): number =>
   floor + Math.max(drop.summary, drop.ports + 22 * scale);
 
-/** The nodes that the ports are drawn under. */
+/** The layout of the nodes under which the ports are drawn. `runs` tells whether a node is running. */
 export interface Ground {
   readonly layout: Layout;
   readonly places: ReadonlyMap<string, Point>;
@@ -53,21 +55,28 @@ export interface Ground {
 }
 
 /**
- * The workload ports of each node, of whichever switch. OVN keeps a port bound to a dead node, and still calls it up.
+ * Builds the pills for the workload ports of each node, on any switch. A port on a node that is not running is shown as
+ * down, because OVN keeps it bound and still reports it as up.
  */
 export function portPills({ layout, places, floor, runs }: Ground, logical: LogicalView): readonly PortPill[] {
   if (!drawsPorts(layout)) return [];
   const down = networkWords.states['node-down'];
-  const room = layout.base === 'card' ? 2 : 1;
+  const maxPills = layout.base === 'card' ? 2 : 1;
   const y = floor + drop.ports;
   return [...places].flatMap(([node, at]) => {
-    const own = logical.ports.filter((port) => port.node === node && port.type === '');
+    const nodePorts = logical.ports.filter((port) => port.node === node && port.type === '');
     const isOff = (port: LogicalPortView) => port.up === false || !runs(node);
-    const off = own.filter(isOff).length;
+    const downCount = nodePorts.filter(isOff).length;
     const pills =
-      own.length > room
-        ? [{ name: count(own.length, 'port'), detail: off === 0 ? '' : `${off} ${down}`, isOff: off > 0 }]
-        : own.map((port) => ({
+      nodePorts.length > maxPills
+        ? [
+            {
+              name: count(nodePorts.length, 'port'),
+              detail: downCount === 0 ? '' : `${downCount} ${down}`,
+              isOff: downCount > 0,
+            },
+          ]
+        : nodePorts.map((port) => ({
             name: port.alias ?? port.name,
             detail: isOff(port) ? down : ipOf(port.addresses),
             isOff: isOff(port),
@@ -79,33 +88,36 @@ export function portPills({ layout, places, floor, runs }: Ground, logical: Logi
   });
 }
 
-/** Distance between two ports of a node, in world units. */
+/** Returns the distance between two ports of a node, in world units. */
 export const pillPitch = ({ base, pitch }: Layout): number => Math.min(180, pitch.width / (base === 'card' ? 2 : 1));
 
-/** E.g. `2 switches: ls0, web · 1 router: edge`. Names are left out if they do not fit into `room` characters. */
-export function summaryOf({ switches, routers }: LogicalView, room: number): string {
+/**
+ * Summarises the logical network, e.g. `2 switches: ls0, web · 1 router: edge`. Names are dropped until the text fits
+ * into `maxChars` characters.
+ */
+export function summaryOf({ switches, routers }: LogicalView, maxChars: number): string {
   const kinds = [
     [switches, networkWords.switches],
     [routers, networkWords.routers],
   ] as const;
-  const withNames = (most: number) =>
+  const withNames = (maxNames: number) =>
     kinds
-      .filter(([all]) => all.length > 0)
-      .map(([all, counted]) => {
-        const names = all
+      .filter(([objects]) => objects.length > 0)
+      .map(([objects, formatCount]) => {
+        const names = objects
           .flatMap(({ name, alias = name }) => alias || [])
           .toSorted(compareNames)
-          .slice(0, most);
-        const list = [...names, ...(names.length < all.length ? ['…'] : [])].join(', ');
-        return names.length === 0 ? counted(all.length) : `${counted(all.length)}: ${list}`;
+          .slice(0, maxNames);
+        const list = [...names, ...(names.length < objects.length ? ['…'] : [])].join(', ');
+        return names.length === 0 ? formatCount(objects.length) : `${formatCount(objects.length)}: ${list}`;
       })
       .join(' · ');
-  return [8, 7, 6, 5, 4, 3, 2, 1].map(withNames).find((text) => text.length <= room) ?? withNames(0);
+  return [8, 7, 6, 5, 4, 3, 2, 1].map(withNames).find((text) => text.length <= maxChars) ?? withNames(0);
 }
 
 /**
- * The first IPv4 address in OVN's address lists, e.g. `10.0.0.1` in `00:00:00:00:00:01 10.0.0.1`. Empty if there is
- * none.
+ * Finds the first IPv4 address in OVN's address lists, e.g. `10.0.0.1` in `00:00:00:00:00:01 10.0.0.1`. Returns an
+ * empty string if there is none.
  */
 export function ipOf(addresses: readonly string[]): string {
   return /(?:^|\s)(\d+\.\d+\.\d+\.\d+)(?:\/\d+)?(?:\s|$)/.exec(addresses.join(' '))?.[1] ?? '';

@@ -2,29 +2,30 @@
   import { getCanvas } from '../canvas-state.svelte.ts';
   import type { Point } from '../layout.ts';
 
+  /** A workload port of OVN, drawn as a pill below its node in the Cluster view. */
   interface Props {
     name: string;
-    /** Shown next to the name. May be empty. */
+    /** The text next to the name: an address or a problem. May be empty. */
     state: string;
-    /** Its middle, in world units. */
+    /** The pill's centre, in world units. */
     place: Point;
     /** Maximum width in world units. */
     room: number;
-    /** It has no connection. */
+    /** Whether the port is down. */
     off?: boolean;
-    /** These are the last known values. */
+    /** Whether these are the last known values, because OVN Northbound is unresponsive. */
     old?: boolean;
   }
   let { name, state, place, room, off = false, old = false }: Props = $props();
   const canvas = getCanvas();
-  const widest = $derived(room / canvas.inverse);
+  const maxWidthPx = $derived(room / canvas.inverse);
 </script>
 
 <span
   class="pill"
   class:off
   class:old
-  style="left:{place.x}px;top:{place.y}px;max-width:{widest}px"
+  style="left:{place.x}px;top:{place.y}px;max-width:{maxWidthPx}px"
   title="{name} {state}"
 >
   {#if state === ''}<span class="cut">{name}</span>{:else}<b class="cut">{name}</b><span class="cut">{state}</span>{/if}
@@ -46,7 +47,7 @@
     white-space: nowrap;
     pointer-events: none;
   }
-  /* If there is little room, the name is more important than the state. */
+  /* When space is short, truncate the state before the name. */
   b {
     flex: none;
     max-width: 100%;

@@ -4,7 +4,10 @@ import { roleWord } from '../role.ts';
 
 const words = labWords.node.service;
 
-/** The state of one of OVN's services on a node. Null for other services, and if nothing is known. */
+/**
+ * Describes the state of one of OVN's services (`chassis`, `switch` or `central`) on a node, for the side panel.
+ * Returns null for other services, and if nothing is known.
+ */
 export function networkService(name: string, view: LabView, node: string): string | null {
   if (name === 'chassis') {
     const chassis = view.logical.chassis.find((one) => one.hostname === node || one.name === node);

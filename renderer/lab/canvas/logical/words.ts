@@ -1,4 +1,4 @@
-/** What the Cluster view says about OVN. */
+/** The texts about OVN's logical network in the Cluster view. */
 export const logicalWords = {
   source: 'OVN Northbound',
   noSwitch: 'No logical switch.',

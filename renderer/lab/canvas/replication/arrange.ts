@@ -4,7 +4,7 @@ import { dropGap } from '../wires.ts';
 import { labelRoom, laneGap, lanesOf, treeGap } from './arrows.ts';
 import type { Ends } from './links.ts';
 
-/** What is drawn apart from the nodes and their links. */
+/** The elements besides the nodes and their replication links for which the layout must leave room. */
 export interface Others {
   /** Number of networks above the nodes. */
   readonly buses: number;
@@ -13,11 +13,13 @@ export interface Others {
   /** Heights of the layer below cards, and below tiles, in world units. */
   readonly below: number;
   readonly belowTiles: number;
-  /** Whether hosts are framed. */
+  /** Whether frames are drawn around the nodes of each host. */
   readonly frames: boolean;
 }
 
-/** Labels keep their size when the canvas shrinks. They have room down to this zoom. */
+/**
+ * The smallest zoom at which replication labels still fit. They keep their size on the screen while the canvas shrinks.
+ */
 export const leastZoom = 0.9;
 
 const bases = ['card', 'small', 'tile'] as const;
@@ -30,53 +32,61 @@ const treePitch: Readonly<Record<Base, number>> = { card: 148, small: 104, tile:
 const frameRoom = 18;
 
 /**
- * Arranges nodes that replicate, with as much detail as the screen allows. If nothing else is drawn, each source stands
- * left of its copies. Otherwise, and if the links form no tree, the nodes are in one row with the links above them, so
- * that each has its network above and its tunnels and objects below.
+ * Lays out the nodes of a lab with replication links, with as much detail as the screen allows. If nothing else is
+ * drawn, they form a tree with each source left of its replicas. Otherwise, or if the links do not form a tree, the
+ * nodes are in one row with the links above them, so that each has its network above and its tunnels and objects below.
  */
-export function layoutLinked(names: readonly string[], links: readonly Ends[], screen: Size, others: Others): Layout {
-  const isAlone = others.buses === 0 && !others.arcs && others.below === 0 && !others.frames;
-  const cells = isAlone ? treeCells(names, links) : null;
+export function layoutLinked(
+  names: readonly string[],
+  links: readonly Ends[],
+  screen: Size,
+  surroundings: Others,
+): Layout {
+  const drawsNothingElse =
+    surroundings.buses === 0 && !surroundings.arcs && surroundings.below === 0 && !surroundings.frames;
+  const cells = drawsNothingElse ? assignTreeCells(names, links) : null;
   const layouts = bases.flatMap((base) => [
-    ...(cells === null ? [] : [tree(cells, base, screen)]),
-    row(names, links, base, screen, others),
+    ...(cells === null ? [] : [buildTreeLayout(cells, base, screen)]),
+    buildRowLayout(names, links, base, screen, surroundings),
   ]);
-  const zoomOf = ({ bounds }: Layout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
+  const getFitZoom = ({ bounds }: Layout) => Math.min(screen.width / bounds.width, screen.height / bounds.height);
   const fits = (layout: Layout) =>
-    zoomOf(layout) >= leastZoom && layout.room.width * Math.min(1, zoomOf(layout)) >= leastPitch(layout.base) - 1e-6;
-  return layouts.find(fits) ?? layouts.reduce((best, next) => (zoomOf(next) > zoomOf(best) ? next : best));
+    getFitZoom(layout) >= leastZoom &&
+    layout.room.width * Math.min(1, getFitZoom(layout)) >= getMinPitch(layout.base) - 1e-6;
+  return layouts.find(fits) ?? layouts.reduce((best, next) => (getFitZoom(next) > getFitZoom(best) ? next : best));
 }
 
-const leastPitch = (base: Form): number => narrowest(base) + spaceBeside(base);
+const getMinPitch = (base: Form): number => narrowest(base) + spaceBeside(base);
 
-/** The width of a node if `columns` of them share the screen. */
-function widthOf(base: Base, columns: number, gap: number, screen: Size): number {
+/** Returns the width of a node if `columns` of them share the screen. */
+function getNodeWidth(base: Base, columns: number, gap: number, screen: Size): number {
   const share = Math.floor((screen.width - 2 * sideMargin - (columns - 1) * gap) / columns);
   return Math.max(narrowest(base), Math.min(formBox[base].width, share));
 }
 
 /**
- * The column and row of each node; a source is in the middle of its copies. Null if the links are not those of trees.
+ * Assigns each node its column and row in the tree, with a source centred on its replicas. Returns null if the links do
+ * not form trees.
  */
-function treeCells(names: readonly string[], links: readonly Ends[]): ReadonlyMap<string, Point> | null {
+function assignTreeCells(names: readonly string[], links: readonly Ends[]): ReadonlyMap<string, Point> | null {
   const sources = new Map(links.map(({ from, to }) => [to, from]));
   if (sources.size < links.length || links.some(({ from }) => from === null)) return null;
   const cells = new Map<string, Point>();
   let leaves = 0;
   const place = (name: string, x: number): number => {
-    const ys = names.filter((other) => sources.get(other) === name).map((copy) => place(copy, x + 1));
+    const ys = names.filter((other) => sources.get(other) === name).map((replica) => place(replica, x + 1));
     const y = ys.length === 0 ? leaves++ : (Math.min(...ys) + Math.max(...ys)) / 2;
     cells.set(name, { x, y });
     return y;
   };
   for (const name of names) if (!sources.has(name)) place(name, 0);
-  // No root leads to the nodes of a circle.
+  // Nodes in a replication cycle are not reached from any root, so they have no cell.
   return cells.size < names.length ? null : cells;
 }
 
-function tree(cells: ReadonlyMap<string, Point>, base: Base, screen: Size): Layout {
+function buildTreeLayout(cells: ReadonlyMap<string, Point>, base: Base, screen: Size): Layout {
   const columns = Math.max(...[...cells.values()].map(({ x }) => x)) + 1;
-  const box = { width: widthOf(base, columns, treeGap, screen), height: formBox[base].height };
+  const box = { width: getNodeWidth(base, columns, treeGap, screen), height: formBox[base].height };
   const pitch = { width: box.width + treeGap, height: treePitch[base] };
   const places = new Map([...cells].map(([name, { x, y }]) => [name, { x: x * pitch.width, y: y * pitch.height }]));
   const rows = [...new Set([...places.values()].map(({ y }) => y))].toSorted((a, b) => a - b);
@@ -100,28 +110,34 @@ function tree(cells: ReadonlyMap<string, Point>, base: Base, screen: Size): Layo
   };
 }
 
-function row(names: readonly string[], links: readonly Ends[], base: Base, screen: Size, others: Others): Layout {
+function buildRowLayout(
+  names: readonly string[],
+  links: readonly Ends[],
+  base: Base,
+  screen: Size,
+  surroundings: Others,
+): Layout {
   const columns = names.length;
-  const box = { width: widthOf(base, columns, spaceBeside(base), screen), height: formBox[base].height };
+  const box = { width: getNodeWidth(base, columns, spaceBeside(base), screen), height: formBox[base].height };
   const spread = Math.floor((screen.width - 2 * sideMargin - box.width) / Math.max(1, columns - 1));
   const width = Math.max(box.width + spaceBeside(base), Math.min(formPitch[base].width, spread));
   const pitch = { width, height: formPitch[base].height };
   const places = new Map(names.map((name, index) => [name, { x: index * width, y: 0 }]));
-  const clear = others.frames ? frameRoom : 0;
+  const clear = surroundings.frames ? frameRoom : 0;
   const lift = clear + labelRoom - 8 + Math.max(0, ...lanesOf(links, places).values()) * laneGap;
-  const above = lift + (others.buses === 0 ? margin.below : margin.above + (others.buses - 1) * margin.bus);
-  const below = base === 'tile' ? others.belowTiles : others.below;
-  const arcs = others.arcs ? arcRoom(base, columns) : 0;
+  const above = lift + (surroundings.buses === 0 ? margin.below : margin.above + (surroundings.buses - 1) * margin.bus);
+  const below = base === 'tile' ? surroundings.belowTiles : surroundings.below;
+  const arcs = surroundings.arcs ? arcRoom(base, columns) : 0;
   const beneath = below === 0 ? Math.max(arcs + margin.belowLogical, margin.below) : arcs + below + margin.belowLogical;
-  // The labels take the left of a node's upper edge, so the other lines leave at its right.
-  const drops = base === 'tile' ? 0 : others.buses;
+  // The labels occupy the left part of a node's upper edge, so the other lines start at its right.
+  const drops = base === 'tile' ? 0 : surroundings.buses;
   const outAt = box.width / 2 - 10 - drops * dropGap;
   return {
     base,
     box,
     pitch,
     room: pitch,
-    arcs: others.arcs,
+    arcs: surroundings.arcs,
     beneath: base !== 'tile' || below > 0,
     columns,
     rows: [0],

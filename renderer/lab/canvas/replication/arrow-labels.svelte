@@ -6,9 +6,11 @@
   import { leastZoom } from './arrange.ts';
   import { labelHeight } from './arrows.ts';
 
+  // The labels of the replication arrows in the Cluster view, e.g. the mode and the lag. Each is a button that selects
+  // its link.
   const lab = getLab();
   const canvas = getCanvas();
-  const stop = $derived(
+  const tabStopKey = $derived(
     tabStop(
       canvas.arrows.map(({ link }) => link.key),
       lab.link,
@@ -16,7 +18,7 @@
   );
 </script>
 
-<!-- Without room for labels, the links are still listed in the side panel. -->
+<!-- At a zoom too small for the labels, the links are still listed in the side panel. -->
 {#if canvas.arrows.length > 0 && canvas.zoom >= leastZoom}
   <div role="group" aria-label={labWords.replication.links}>
     {#each canvas.arrows as { link, label } (link.key)}
@@ -26,7 +28,7 @@
         title={link.label}
         aria-label={link.label}
         aria-pressed={lab.link === link.key}
-        tabindex={stop === link.key ? 0 : -1}
+        tabindex={tabStopKey === link.key ? 0 : -1}
         onkeydown={rove}
         onclick={(event) => {
           event.stopPropagation();

@@ -5,9 +5,13 @@
   import { pathsOf } from './arrows.ts';
   import type { ReplicationLink } from './links.ts';
 
+  // The replication arrows in the Cluster view, from each source to its replicas.
   const lab = getLab();
   const canvas = getCanvas();
-  /** The links of a source share their beginning. It shows the best of them, because that much works. */
+  /**
+   * The drawing order. The arrows from one source share their first segment, so the healthiest is drawn last, on top:
+   * that segment works if any of them does.
+   */
   const rank = ({ key, state, synchronous }: ReplicationLink): number =>
     key === lab.link ? 3 : synchronous ? 2 : state === 'up' ? 1 : 0;
   const arrows = $derived(canvas.arrows.toSorted((a, b) => rank(a.link) - rank(b.link)));
@@ -19,7 +23,7 @@
   {#each arrows as arrow (arrow.link.key)}
     {@const { link } = arrow}
     {@const { line, head } = pathsOf(arrow, 9 * canvas.inverse)}
-    <!-- Its label is a button, for the keyboard. -->
+    <!-- Mouse only: keyboard users select the link by its label, which is a button. -->
     <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_static_element_interactions -->
     <g
       class={['arrow', link.state, { synchronous: link.synchronous, selected: lab.link === link.key }]}

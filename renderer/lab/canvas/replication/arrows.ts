@@ -2,24 +2,29 @@ import type { Size } from '../form.ts';
 import type { Linked, Point } from '../layout.ts';
 import type { Ends } from './links.ts';
 
-/** In world units: between the columns of a tree, between a row and its lowest lane, and between two lanes. */
+/** The gap between the columns of a replication tree, in world units. */
 export const treeGap = 136;
+/** The height for labels between a row of nodes and the lowest lane of arrows above it, in world units. */
 export const labelRoom = 44;
+/** The gap between two lanes of arrows, in world units. */
 export const laneGap = 8;
 
 /** Height of a label's two lines in CSS pixels. */
 export const labelHeight = 32;
 
-/** The line of a link and the place of its label, in world units. */
+/** The arrow of a replication link on the canvas and the position of its label, in world units. */
 export interface Arrow<Link> {
   readonly link: Link;
-  /** From the source to the tip, which touches the copy. Each part is level or upright. */
+  /** The path from the source to the tip, which touches the replica. Each segment is horizontal or vertical. */
   readonly points: readonly Point[];
-  /** `across`: the line runs between the two lines of the label. `beside`: it runs down its left side. */
+  /** The label. `across`: the arrow runs between its two lines of text. `beside`: the arrow runs down its left side. */
   readonly label: Point & { readonly width: number; readonly is: 'across' | 'beside' };
 }
 
-/** The lane of each source above a row, from 0 for the lowest. Sources share a lane if their links stay apart. */
+/**
+ * Assigns each source a horizontal lane above the row, from 0 for the lowest. Sources share a lane if their arrows do
+ * not overlap.
+ */
 export function lanesOf(links: readonly Ends[], places: ReadonlyMap<string, Point>): ReadonlyMap<string, number> {
   const spans = [...new Set(links.flatMap(({ from }) => from ?? []))].map((source) => {
     const ends = [source, ...links.filter(({ from }) => from === source).map(({ to }) => to)];
@@ -35,8 +40,9 @@ export function lanesOf(links: readonly Ends[], places: ReadonlyMap<string, Poin
 }
 
 /**
- * The arrows of all links. In a tree they go from left to right, unless the user has moved a copy away from there.
- * @param box size of a node as it is drawn now, in world units
+ * Routes the arrows of all replication links. In a tree they go from left to right, unless the user has dragged a
+ * replica elsewhere. Otherwise they run above the nodes.
+ * @param box the size of a node as currently drawn, in world units
  */
 export function arrowsOf<Link extends Ends>(
   links: readonly Link[],
@@ -57,7 +63,7 @@ export function arrowsOf<Link extends Ends>(
       const points = [{ x: from.x + half.x, y: from.y }, { x: trunk, y: from.y }, { x: trunk, y: to.y }, tip];
       return [{ link, points, label: { x: trunk + 4, y: to.y, width: tip.x - trunk - 16, is: 'across' } }];
     }
-    // The databases of a node can have different sources.
+    // The databases of a node can have different sources, so the incoming arrows divide its upper edge.
     const incoming = links.filter((other) => other.to === link.to);
     const width = (out + half.x - 10) / incoming.length;
     const tip = { x: to.x - half.x + 10 + incoming.indexOf(link) * width, y: to.y - half.y };
@@ -69,7 +75,7 @@ export function arrowsOf<Link extends Ends>(
   });
 }
 
-/** The line and the head of an arrow as paths of SVG. @param size of the head in world units */
+/** Returns the SVG paths of an arrow's line and head. @param size the size of the head in world units */
 export function pathsOf({ points, label }: Arrow<unknown>, size: number): { line: string; head: string } {
   const { x, y } = points.at(-1) ?? { x: 0, y: 0 };
   const [dx, dy] = label.is === 'across' ? [size, 0] : [0, size];

@@ -7,16 +7,16 @@ import { movingAddresses } from '../addresses.ts';
 
 const words = labWords.replication;
 
-/** `ignored`: both ends respond and are connected, but the source passes nothing on. */
+/** The state of a replication stream. `ignored`: both ends respond and are connected, but the source sends nothing. */
 export type StreamState = 'up' | 'unknown' | 'ignored' | 'down';
 
-/** What one copy of one database gets from its source. */
+/** The replication stream that one replica of one database receives from its source. */
 export interface Stream {
   readonly database: DatabaseView;
   readonly replica: Replica;
   readonly sync: Sync;
   readonly state: StreamState;
-  /** Why it is not up. May be empty. */
+  /** Why the stream is not up. May be empty. */
   readonly why: string;
 }
 
@@ -26,14 +26,17 @@ export interface Ends {
   readonly to: string;
 }
 
-/** One arrow: all databases that a node copies from the same source. Its state and words are those of the worst one. */
+/**
+ * One replication arrow on the canvas: all streams that a node receives from the same source. Its state and label are
+ * those of the worst stream.
+ */
 export interface ReplicationLink extends Ends {
   readonly key: string;
   readonly streams: readonly Stream[];
   readonly state: StreamState;
-  /** Commits wait for it now. */
+  /** Whether commits currently wait for this replica. */
   readonly synchronous: boolean;
-  /** It is up, but its copy is paused or impaired. */
+  /** Whether the link is up, but its replica is paused or impaired. */
   readonly isOdd: boolean;
   /** The two lines of its label, e.g. `async` and `48 kB behind`. The second may be empty. */
   readonly head: string;
@@ -42,7 +45,10 @@ export interface ReplicationLink extends Ends {
   readonly label: string;
 }
 
-/** Who follows whom, in all databases without votes. A copy that does not respond keeps its last known source. */
+/**
+ * Lists the replication links of a view: which node replicates from which, in all databases with a primary and
+ * standbys. An unresponsive replica keeps its last known source.
+ */
 export function linksOf(view: LabView): readonly ReplicationLink[] {
   const databases = view.databases.filter((database) => !hasVotes(database));
   const byKey = new Map<string, Ends & { readonly streams: Stream[] }>();
@@ -50,31 +56,41 @@ export function linksOf(view: LabView): readonly ReplicationLink[] {
     for (const replica of database.replicas) {
       const { sync, node: to } = replica;
       if (sync === undefined || replica.kind === 'none' || !view.nodes.some(({ name }) => name === to)) continue;
-      const source = sourceOf(sync, database, view);
+      const source = findSourceNode(sync, database, view);
       const from = source === to || !view.nodes.some(({ name }) => name === source) ? null : source;
       const key = words.ends(from, to);
       const streams = byKey.get(key)?.streams ?? [];
-      byKey.set(key, { from, to, streams: [...streams, { database, replica, sync, ...stateOf(replica, database) }] });
+      byKey.set(key, {
+        from,
+        to,
+        streams: [...streams, { database, replica, sync, ...getStreamState(replica, database) }],
+      });
     }
   }
   return [...byKey].flatMap(([key, { from, to, streams }]) => {
-    const [worst] = streams.toSorted((a, b) => gravity(b) - gravity(a));
+    const [worst] = streams.toSorted((a, b) => getSeverity(b) - getSeverity(a));
     if (worst === undefined) return [];
     const { state } = worst;
-    const [head, own] = labelOf(worst);
+    const [head, worstDetail] = getLabelLines(worst);
     // Name the database if the label is not true for all of them.
-    const isOfAll =
-      streams.length === databases.length && streams.every((one) => labelOf(one).join() === [head, own].join());
-    const detail = isOfAll ? own : [worst.database.short, own].filter((part) => part !== '').join(': ');
+    const appliesToAll =
+      streams.length === databases.length &&
+      streams.every((one) => getLabelLines(one).join() === [head, worstDetail].join());
+    const detail = appliesToAll
+      ? worstDetail
+      : [worst.database.short, worstDetail].filter((part) => part !== '').join(': ');
     const how = [head, detail, worst.why].filter((part) => part !== '').join(', ');
     const synchronous = state === 'up' && worst.sync.synchronous === true;
-    const isOdd = state === 'up' && isHeldUp(worst);
+    const isOdd = state === 'up' && isPausedOrImpaired(worst);
     return [{ key, from, to, streams, state, synchronous, isOdd, head, detail, label: words.spoken(from, to, how) }];
   });
 }
 
-/** The address of a source may move between nodes, or be that of a load balancer, which leads to the active copy. */
-function sourceOf({ node, from, connected }: Sync, { replicas }: DatabaseView, view: LabView): string | null {
+/**
+ * Resolves the node that a replica replicates from, or null if that is not clear. The source's address may be a virtual
+ * IP, or that of a load balancer, which leads to the primary.
+ */
+function findSourceNode({ node, from, connected }: Sync, { replicas }: DatabaseView, view: LabView): string | null {
   if (replicas.some((one) => one.node === node)) return node;
   const hosts = from.split(':');
   const moving = movingAddresses(view).find(({ address }) => hosts.includes(address));
@@ -82,21 +98,21 @@ function sourceOf({ node, from, connected }: Sync, { replicas }: DatabaseView, v
     ({ entry, addresses }) => entry === true && addresses.some(({ address }) => hosts.includes(address)),
   );
   const active = replicas.filter(({ answers, leads, cut }) => answers && leads === true && cut !== true);
-  // While the cluster manager does not say where the address is, a backup that is connected to it copies the active
-  // server.
+  // While the cluster manager does not report where a virtual IP is, a standby that is connected to it is taken to
+  // replicate from the primary.
   const leadsToActive = moving === undefined ? isBalanced : !moving.isKnown && connected === true;
   const nodes = leadsToActive ? active.map((one) => one.node) : (moving?.nodes ?? []);
   return nodes.length === 1 ? (nodes[0] ?? null) : null;
 }
 
-function stateOf(replica: Replica, { replicas }: DatabaseView): Pick<Stream, 'state' | 'why'> {
+function getStreamState(replica: Replica, { replicas }: DatabaseView): Pick<Stream, 'state' | 'why'> {
   const { kind, node, sync } = replica;
   if (kind === 'gone' || kind === 'stopped') return { state: 'down', why: words.ended(node) };
   const source = replicas.find((one) => one.node === sync?.node && one !== replica);
-  // A link in a cascade works whatever happens above its source.
-  const passesOn = sync?.cascades === true && source?.kind === 'standby';
+  // In cascading replication, a link works whatever happens upstream of its source, so treat that source as a primary.
+  const isCascading = sync?.cascades === true && source?.kind === 'standby';
   const following = followingOf(replica, {
-    replicas: replicas.map((one) => (passesOn && one === source ? { ...one, leads: true } : one)),
+    replicas: replicas.map((one) => (isCascading && one === source ? { ...one, leads: true } : one)),
   });
   if (following === null) return { state: 'unknown', why: words.silent(node) };
   if (following.state === 'unknown') return { state: 'unknown', why: following.why };
@@ -106,23 +122,24 @@ function stateOf(replica: Replica, { replicas }: DatabaseView): Pick<Stream, 'st
   return { state: isConnected ? 'ignored' : 'down', why: following.why };
 }
 
-const isHeldUp = ({ sync, replica }: Stream): boolean => sync.paused === true || replica.impaired !== undefined;
+const isPausedOrImpaired = ({ sync, replica }: Stream): boolean =>
+  sync.paused === true || replica.impaired !== undefined;
 
-function gravity(stream: Stream): number {
+function getSeverity(stream: Stream): number {
   const { state, sync } = stream;
   if (state !== 'up') return { unknown: 3, ignored: 4, down: 5 }[state];
-  return isHeldUp(stream) ? 2 : (sync.lag?.bytes ?? sync.behind ?? 0) > 0 ? 1 : 0;
+  return isPausedOrImpaired(stream) ? 2 : (sync.lag?.bytes ?? sync.behind ?? 0) > 0 ? 1 : 0;
 }
 
-/** A mode and a lag are only current while the stream is up. */
-function labelOf({ state, sync, replica }: Stream): readonly [head: string, detail: string] {
+/** Returns the two lines of a stream's label. The mode and the lag are only current while the stream is up. */
+function getLabelLines({ state, sync, replica }: Stream): readonly [head: string, detail: string] {
   if (state !== 'up') return [words.states[state], sync.mode === undefined ? '' : words.was(sync.mode)];
   const head = sync.mode ?? words.states.up;
   if (replica.impaired !== undefined) return [head, words.impaired[replica.impaired.cause]];
   if (sync.paused === true) return [head, labWords.sync.replayPaused];
   const { lag, behind } = sync;
   if ((lag === undefined ? behind : lag?.bytes) === 0) return [head, words.noLag];
-  // The seconds are in the panel.
+  // Omit the lag in seconds, which the side panel shows.
   const amount = behindWords(lag ? { ...sync, lag: { ...lag, seconds: null } } : sync);
   return [head, amount === null ? '' : words.behind(amount)];
 }

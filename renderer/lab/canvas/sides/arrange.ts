@@ -3,23 +3,29 @@ import { formBox, formsForCount, narrowest, spaceBeside, type Form, type Size } 
 import type { Layout, Point, Zone } from '../layout.ts';
 import type { Shape } from './shape.ts';
 
-/** In CSS pixels: around all zones, between two sides, for the title of a side, and the least width of one. */
-const room = { edge: 16, cut: 56, title: 40, side: 190 };
+/**
+ * Spacing in CSS pixels: the margin around all zones, the gap between two sides, the height of a side's title, and a
+ * side's minimum width.
+ */
+const spacing = { edge: 16, cut: 56, title: 40, side: 190 };
 
-/** The height of what a client can do: with reasons, and without. */
+/** The height of a side's footer, which says what a client can do there: with the reasons (`whole`), and without. */
 export const footers = { whole: 116, short: 72 };
 
-/** Distance between two rows, and the free width beside the nodes of a zone. */
+/** The distance between two rows, and (`inset`) the free width beside the nodes of a zone. */
 const rowPitch: Readonly<Record<Form, number>> = { card: 132, small: 96, tile: 36, cell: 24 };
 const inset: Readonly<Record<Form, number>> = { card: 28, small: 20, tile: 16, cell: 16 };
 
-/** Fills the screen at a zoom of 100 %, with as much detail as fits. Null if there is no room even for cells. */
+/**
+ * Lays out the nodes to depict a network partition, as separate sides or as a ring. It fills the screen at a zoom of
+ * 100 %, with as much detail as fits. Returns null if there is no room even for cells.
+ */
 export function layoutShape(shape: Shape, screen: Size): Layout | null {
   const count = shape.between.length + (shape.is === 'ring' ? shape.members : shape.groups.flat()).length;
   for (const base of formsForCount(count))
     for (const width of [formBox[base].width, Math.min(formBox[base].width, Math.max(narrowest(base), 14))]) {
       const box = { width, height: formBox[base].height };
-      const placed = shape.is === 'ring' ? ring(shape, box, base, screen) : sides(shape, box, base, screen);
+      const placed = shape.is === 'ring' ? placeRing(shape, box, base, screen) : placeSides(shape, box, base, screen);
       if (placed === null) continue;
       const pitch = { width: width + Math.max(spaceBeside(base), base === 'cell' ? 10 : 0), height: rowPitch[base] };
       const rows = [...new Set([...placed.places.values()].map(({ y }) => y))].sort((a, b) => a - b);
@@ -29,44 +35,45 @@ export function layoutShape(shape: Shape, screen: Size): Layout | null {
   return null;
 }
 
-interface Placed {
+interface Placement {
   readonly places: ReadonlyMap<string, Point>;
   readonly zones: readonly Zone[];
 }
 
-function sides(
+/** Places each side in its own zone, with the nodes that reach both in between. Returns null if they do not fit. */
+function placeSides(
   { groups, between }: Extract<Shape, { is: 'sides' }>,
   box: Size,
   base: Form,
   screen: Size,
-): Placed | null {
+): Placement | null {
   const footer = screen.height >= 400 ? footers.whole : footers.short;
   const [top, bottom] = [12, screen.height - 4];
-  const inner = bottom - top - room.title - footer;
-  const most = Math.floor(inner / rowPitch[base]);
-  if (most < 1) return null;
-  const across = box.width + Math.max(spaceBeside(base), 10);
+  const inner = bottom - top - spacing.title - footer;
+  const maxRows = Math.floor(inner / rowPitch[base]);
+  if (maxRows < 1) return null;
+  const columnPitch = box.width + Math.max(spaceBeside(base), 10);
   const parts: { side: number | null; nodes: readonly string[] }[] = groups.map((nodes, side) => ({ side, nodes }));
   if (between.length > 0) parts.splice(1, 0, { side: null, nodes: between });
   const sized = parts.map((part) => {
-    const columns = Math.ceil(part.nodes.length / most);
-    const width = (columns - 1) * across + box.width + 2 * inset[base];
-    return { ...part, columns, width: Math.max(width, part.side === null ? 96 : room.side) };
+    const columns = Math.ceil(part.nodes.length / maxRows);
+    const width = (columns - 1) * columnPitch + box.width + 2 * inset[base];
+    return { ...part, columns, width: Math.max(width, part.side === null ? 96 : spacing.side) };
   });
-  const gaps = (groups.length - (between.length > 0 ? 2 : 1)) * room.cut;
-  const spare = screen.width - 2 * room.edge - gaps - sized.reduce((sum, { width }) => sum + width, 0);
-  if (spare < 0) return null;
+  const gaps = (groups.length - (between.length > 0 ? 2 : 1)) * spacing.cut;
+  const spareWidth = screen.width - 2 * spacing.edge - gaps - sized.reduce((sum, { width }) => sum + width, 0);
+  if (spareWidth < 0) return null;
 
   const places = new Map<string, Point>();
-  let right = room.edge;
+  let right = spacing.edge;
   const zones = sized.map(({ side, nodes, columns, width }, at): Zone => {
-    const left = right + (side === null || (sized[at - 1]?.side ?? null) === null ? 0 : room.cut);
-    right = left + width + (side === null ? 0 : Math.floor(spare / groups.length));
+    const left = right + (side === null || (sized[at - 1]?.side ?? null) === null ? 0 : spacing.cut);
+    right = left + width + (side === null ? 0 : Math.floor(spareWidth / groups.length));
     const rows = Math.ceil(nodes.length / columns);
-    const down = Math.min(rowPitch[base] * 1.3, inner / rows);
+    const rowStep = Math.min(rowPitch[base] * 1.3, inner / rows);
     nodes.forEach((name, index) => {
-      const x = (left + right) / 2 + ((index % columns) - (columns - 1) / 2) * across;
-      const y = top + room.title + inner / 2 + (Math.floor(index / columns) - (rows - 1) / 2) * down;
+      const x = (left + right) / 2 + ((index % columns) - (columns - 1) / 2) * columnPitch;
+      const y = top + spacing.title + inner / 2 + (Math.floor(index / columns) - (rows - 1) / 2) * rowStep;
       places.set(name, { x: Math.round(x), y: Math.round(y) });
     });
     return { side, nodes, left, right, top, bottom, footer };
@@ -74,31 +81,34 @@ function sides(
   return { places, zones };
 }
 
-/** The members on an ellipse below the title, with the other nodes in its middle. */
-function ring(
+/**
+ * Places the members on an ellipse below the title, with the other nodes in its centre. Returns null if they do not
+ * fit.
+ */
+function placeRing(
   { members, between }: Extract<Shape, { is: 'ring' }>,
   box: Size,
   base: Form,
   screen: Size,
-): Placed | null {
-  const top = room.title + 16;
-  const down = (screen.height - top - box.height) / 2 - 24;
-  const across = Math.min((screen.width - box.width) / 2 - 2 * room.edge, down + box.width * 1.1);
+): Placement | null {
+  const top = spacing.title + 16;
+  const radiusY = (screen.height - top - box.height) / 2 - 24;
+  const radiusX = Math.min((screen.width - box.width) / 2 - 2 * spacing.edge, radiusY + box.width * 1.1);
   const centre = { x: screen.width / 2, y: top + (screen.height - top) / 2 };
   const places = new Map<string, Point>();
   members.forEach((name, index) => {
     const angle = (2 * Math.PI * index) / members.length;
     places.set(name, {
-      x: Math.round(centre.x + across * Math.sin(angle)),
-      y: Math.round(centre.y - down * Math.cos(angle)),
+      x: Math.round(centre.x + radiusX * Math.sin(angle)),
+      y: Math.round(centre.y - radiusY * Math.cos(angle)),
     });
   });
   between.forEach((name, index) =>
     places.set(name, { x: centre.x, y: centre.y + (index - (between.length - 1) / 2) * rowPitch[base] }),
   );
-  // The links between neighbours have to be seen.
+  // Keep a gap between neighbours, so that the links between them are visible.
   const gap = base === 'cell' ? 0 : 16;
   const rects = [...places.values()].map((at) => around(at, { width: box.width + gap, height: box.height + gap }));
   const isCrowded = rects.some((one, at) => rects.slice(0, at).some((other) => overlap(one, other)));
-  return down <= 0 || isCrowded ? null : { places, zones: [] };
+  return radiusY <= 0 || isCrowded ? null : { places, zones: [] };
 }

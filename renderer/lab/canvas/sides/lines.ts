@@ -2,33 +2,38 @@ import type { Size } from '../form.ts';
 import type { Point, Zone } from '../layout.ts';
 
 /**
- * The network as a path of SVG. Each side has a line of its own, which ends before a cut. Only the nodes between two
- * sides are connected to both. Lines go to the centres of nodes, which hide their ends.
+ * Builds the SVG path of the network when the canvas depicts a partition. Each side has its own vertical line, with a
+ * stub that ends before the cut. Only the nodes between two sides are connected to both. Lines run to the centres of
+ * nodes, which hide their ends.
  */
 export function networkOf(zones: readonly Zone[], places: ReadonlyMap<string, Point>): string {
-  const pointsOf = (zone: Zone | undefined) => zone?.nodes.flatMap((node) => places.get(node) ?? []) ?? [];
+  const getPositions = (zone: Zone | undefined) => zone?.nodes.flatMap((node) => places.get(node) ?? []) ?? [];
   return zones
-    .flatMap((zone, at) => {
+    .flatMap((zone, index) => {
       if (zone.side === null) return [];
-      const own = pointsOf(zone);
-      const towards = at === 0 ? 1 : -1;
-      const edge = at === 0 ? zone.right : zone.left;
+      const sidePositions = getPositions(zone);
+      const towards = index === 0 ? 1 : -1;
+      const edge = index === 0 ? zone.right : zone.left;
       const trunk = edge - towards * 10;
-      const neighbour = zones[at + towards];
-      const shared = neighbour?.side === null ? pointsOf(neighbour) : [];
-      const ys = [...own, ...shared].map(({ y }) => y);
+      const neighbour = zones[index + towards];
+      const shared = neighbour?.side === null ? getPositions(neighbour) : [];
+      const ys = [...sidePositions, ...shared].map(({ y }) => y);
       const [top, bottom] = [Math.min(...ys), Math.max(...ys)];
-      const loose = shared.length > 0 ? '' : `M${trunk} ${(top + bottom) / 2}H${edge + towards * 14}m0 -6v12`;
-      return [...[...own, ...shared].map(({ x, y }) => `M${x} ${y}H${trunk}`), `M${trunk} ${top}V${bottom}`, loose];
+      const stub = shared.length > 0 ? '' : `M${trunk} ${(top + bottom) / 2}H${edge + towards * 14}m0 -6v12`;
+      return [
+        ...[...sidePositions, ...shared].map(({ x, y }) => `M${x} ${y}H${trunk}`),
+        `M${trunk} ${top}V${bottom}`,
+        stub,
+      ];
     })
     .join('');
 }
 
-/** A straight arrow from one node to the edge of another, as a path of SVG. */
+/** Builds the SVG path of a straight arrow from the centre of one node to the edge of another. */
 export function arrowBetween(from: Point, to: Point, box: Size): string {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const hidden = Math.min(box.width / 2 / Math.abs(dx), box.height / 2 / Math.abs(dy));
-  const tip = { x: to.x - dx * hidden, y: to.y - dy * hidden };
+  const hiddenFraction = Math.min(box.width / 2 / Math.abs(dx), box.height / 2 / Math.abs(dy));
+  const tip = { x: to.x - dx * hiddenFraction, y: to.y - dy * hiddenFraction };
   const barb = (turn: number) => {
     const angle = Math.atan2(dy, dx) + turn;
     return `M${tip.x} ${tip.y}l${-5 * Math.cos(angle)} ${-5 * Math.sin(angle)}`;

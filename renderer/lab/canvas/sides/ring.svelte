@@ -7,6 +7,10 @@
   import Lines from '../lines.svelte';
   import { sideWords as words } from './words.ts';
 
+  /**
+   * Depicts a ring partition in the Cluster view, in which each member reaches only some neighbours. It draws the links
+   * that still work, and a title that forecasts which nodes accept writes.
+   */
   interface Props {
     members: readonly string[];
   }
@@ -14,13 +18,13 @@
   const lab = getLab();
   const canvas = getCanvas();
 
-  const working = $derived.by(() => {
+  const workingPairs = $derived.by(() => {
     const cuts = new Set(
       lab.faults.all.filter(isWholeCut).flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]),
     );
     return members.flatMap((a, at) => members.slice(0, at).flatMap((b) => (cuts.has(`${a} ${b}`) ? [] : [[a, b]])));
   });
-  const pathOf = (pairs: readonly (readonly string[])[]): string =>
+  const buildPath = (pairs: readonly (readonly string[])[]): string =>
     pairs
       .map(
         (pair) =>
@@ -30,14 +34,17 @@
             .join('L')}`,
       )
       .join('');
-  const focus = $derived(canvas.hovered ?? lab.node ?? '');
-  const note = $derived(words.ringNote((2 * working.length) / members.length));
-  /** A forecast for each node of a large ring would take too long for each new view. */
-  const mostForecasts = 9;
+  const focusedNode = $derived(canvas.hovered ?? lab.node ?? '');
+  const note = $derived(words.ringNote((2 * workingPairs.length) / members.length));
+  /**
+   * The largest ring that gets a forecast. Computing one per node for every new view would take too long in a larger
+   * ring.
+   */
+  const maxForecastMembers = 9;
   const forecast = $derived.by(() => {
     const { view } = lab;
     const database = view === null ? undefined : databaseOfClients(view, lab.recipe?.drills?.database);
-    if (view === null || database === undefined || members.length > mostForecasts) return '';
+    if (view === null || database === undefined || members.length > maxForecastMembers) return '';
     const marks = members.map((node) => sideForecast(view, database, [node]).writes);
     if (marks.some(({ mark }) => mark === 'todo')) return '';
     const writers = members.filter((_node, at) => marks[at]?.mark !== 'danger' && marks[at]?.isLater !== true);
@@ -46,8 +53,8 @@
 </script>
 
 <Lines>
-  <path class="links" class:many={working.length > 40} d={pathOf(working)} />
-  <path class="own" d={pathOf(working.filter((pair) => pair.includes(focus)))} />
+  <path class="links" class:many={workingPairs.length > 40} d={buildPath(workingPairs)} />
+  <path class="own" d={buildPath(workingPairs.filter((pair) => pair.includes(focusedNode)))} />
 </Lines>
 <div class="title" role="group" aria-label={words.ring} style:width="{canvas.layout.bounds.width - 32}px">
   <p class="cut dim" title="{words.ring} {note}"><b>{words.ring}</b> {note}</p>
