@@ -53,25 +53,11 @@ test('every link and picture leads to a file, and to a heading in it', () => {
   expect(broken).toEqual([]);
 });
 
-test('the README lists every page of docs/, and every picture is on a page', () => {
+test('the README or CONTRIBUTING lists every page of docs/, and every picture is on a page', () => {
+  const indexFor = (path: string) => (path.startsWith('docs/contributing/') ? 'CONTRIBUTING.md' : 'README.md');
   const isLinked = (path: string) =>
-    links.some((link) => link.path === path && (link.from === 'README.md' || path.endsWith('.png')));
+    links.some((link) => link.path === path && (link.from === indexFor(path) || path.endsWith('.png')));
   expect(paths.filter((path) => /^docs\/.*[^/]$/.test(path) && !isLinked(path))).toEqual([]);
-});
-
-test('the manual stays short: 15 written pages, 26,000 words, and 20 lines in the README', () => {
-  const written = paths.filter((path) => /^docs\/(?!reference\/).*\.md$/.test(path));
-  expect(written).toHaveLength(15);
-  // As `wc -w` counts.
-  expect(written.flatMap((path) => read(path).match(/\S+/g) ?? []).length).toBeLessThanOrEqual(26_000);
-  const [list = ''] =
-    /^## Manual\n\n(\|.*\n)+/m.exec(read('README.md')) ?? expect.fail('The README has no such table.');
-  expect(list.trimEnd().split('\n').length).toBeLessThanOrEqual(20);
-});
-
-test('no page of the reference is written by hand', () => {
-  const isGenerated = (path: string) => read(path).startsWith('<!-- Written by `npm run reference`');
-  expect(paths.filter((path) => /^docs\/reference\/./.test(path) && !isGenerated(path))).toEqual([]);
 });
 
 test('every source path in a Markdown file exists', () => {
@@ -82,7 +68,7 @@ test('every source path in a Markdown file exists', () => {
     tags.flatMap(({ tag, children: [path] }) =>
       tag === 'code' &&
       typeof path === 'string' &&
-      (source.test(path) || (from === 'CONTRIBUTING.md' && folder.test(path)))
+      (source.test(path) || (/^CONTRIBUTING|^docs\/contributing/.test(from) && folder.test(path)))
         ? [{ from, path }]
         : [],
     ),

@@ -1,6 +1,23 @@
-/** A page of the reference from its blocks. Empty ones are left out. */
-export const page = (title: string, blocks: readonly string[]): string =>
-  `${['<!-- Written by `npm run reference` from the code. Do not edit. -->', `# ${title}`, ...blocks].filter((block) => block !== '').join('\n\n')}\n`;
+/** The generated regions of one page by their names. Each is a list of Markdown blocks. */
+export type Regions = Readonly<Record<string, readonly string[]>>;
+
+const regionPattern = /^<!-- generated: ([\w-]+) -->$[^]*?^<!-- end generated -->$/gm;
+
+/**
+ * Replaces the text between each pair of markers in a page, and leaves the rest as it was written.
+ * @throws if the page does not have exactly these regions
+ */
+export function fillRegions(page: string, regions: Regions): string {
+  const marked = [...page.matchAll(regionPattern)].map(([, name]) => name).toSorted();
+  const expected = Object.keys(regions).toSorted();
+  if (marked.join() !== expected.join())
+    throw new Error(`The page marks the regions [${marked.join(', ')}], but needs [${expected.join(', ')}].`);
+  return page.replaceAll(regionPattern, (_, name: string) =>
+    [`<!-- generated: ${name} -->`, ...(regions[name] ?? []), '<!-- end generated -->']
+      .filter((block) => block !== '')
+      .join('\n\n'),
+  );
+}
 
 export const code = (text: string | number | boolean): string => `\`${text}\``;
 

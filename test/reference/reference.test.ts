@@ -1,49 +1,50 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format } from 'oxfmt';
 import { expect, it } from 'vitest';
+import { recipeShape } from '../../electron/core/recipe-folders/format/keys.ts';
 import { packageRoot } from '../../electron/lib/package-root.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 import { idleProgram } from '../fakes/cli/command-line.ts';
-import { causesPage } from './causes-page.ts';
-import { commandsPage } from './commands-page.ts';
-import { conditionsPage } from './conditions-page.ts';
-import { exitCodesPage } from './exit-codes-page.ts';
-import { filesPage } from './files-page.ts';
-import { inspectPage, jsonPage } from './json-pages.ts';
+import { commandBlocks } from './commands-blocks.ts';
+import { errorRegions } from './exit-codes-blocks.ts';
+import { fileRegions } from './files-blocks.ts';
+import { inspectBlocks, keyTable, outputBlocks } from './json-blocks.ts';
 import { readPublicTypes } from './json-type.ts';
-import { limitsPage } from './limits-page.ts';
-import { recipeFormatPage } from './recipe-format-page.ts';
-import { recipeScriptsPage } from './recipe-scripts-page.ts';
-import { recipesPage } from './recipes-page.ts';
-import { refusalsPage } from './refusals-page.ts';
+import { sectionBlocks } from './keys.ts';
+import { fillRegions, type Regions } from './markdown.ts';
+import { scriptRegions } from './recipe-scripts-blocks.ts';
+import { recipeBlocks } from './recipes-blocks.ts';
 import { experimentSchema, labFileSchema, recipeSchema } from './schemas.ts';
-import { troublesPage } from './troubles-page.ts';
-import { warningsPage } from './warnings-page.ts';
+import { troubleBlocks } from './troubles-blocks.ts';
+import { warningBlocks } from './warnings-blocks.ts';
 
 const types = readPublicTypes('Outputs', 'Inspection', 'Failure', 'Quorum');
 
 const infos = quorateRecipes.values().map(({ info }) => info);
 
-const pages: Readonly<Record<string, () => string>> = {
-  commands: () => commandsPage(idleProgram()),
-  'exit-codes': () => exitCodesPage(types.Failure),
-  recipes: () => recipesPage(quorateRecipes.values()),
-  files: filesPage,
-  'recipe-format': recipeFormatPage,
-  inspect: () => inspectPage(types.Inspection),
-  json: () => jsonPage(types.Outputs, types.Inspection),
-  warnings: () => warningsPage(infos),
-  causes: () => causesPage(infos),
-  troubles: () => troublesPage(quorateRecipes.values()),
-  refusals: () => refusalsPage(infos),
-  limits: limitsPage,
-  conditions: () => conditionsPage(types.Quorum),
-  'recipe-scripts': recipeScriptsPage,
+const pages: Readonly<Record<string, () => Regions>> = {
+  commands: () => ({ commands: commandBlocks(idleProgram()) }),
+  'exit-codes': () => errorRegions(types.Failure),
+  recipes: () => ({ recipes: recipeBlocks(quorateRecipes.values()) }),
+  files: fileRegions,
+  'recipe-format': () => ({ keys: sectionBlocks(recipeShape.section) }),
+  inspect: () => ({ keys: inspectBlocks(types.Inspection) }),
+  json: () => ({ outputs: outputBlocks(types.Outputs, types.Inspection) }),
+  warnings: () => ({ codes: warningBlocks(infos) }),
+  troubles: () => ({ troubles: quorateRecipes.values().flatMap(troubleBlocks) }),
+  conditions: () => ({ quorum: [keyTable(types.Quorum.keys ?? [], () => '')] }),
+  'recipe-scripts': scriptRegions,
 };
 
-it.each(Object.entries(pages))('docs/reference/%s.md is up to date (`npm run reference` writes it)', (name, write) =>
-  expect(write()).toMatchFileSnapshot(`../../docs/reference/${name}.md`),
-);
+it.each(Object.entries(pages))('docs/reference/%s.md is up to date (run `npm run reference`)', (name, getRegions) => {
+  const path = join(packageRoot, 'docs', 'reference', `${name}.md`);
+  return expect(fillRegions(readFileSync(path, 'utf8'), getRegions())).toMatchFileSnapshot(path);
+});
+
+it('refuses a page that has lost the markers of a region', () => {
+  expect(() => fillRegions('# Title\n', { keys: ['text'] })).toThrow('needs [keys]');
+});
 
 const schemas = { quorate: labFileSchema(infos), experiment: experimentSchema(infos), recipe: recipeSchema };
 

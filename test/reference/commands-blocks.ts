@@ -1,19 +1,17 @@
 import type { Command, Option } from 'commander';
 import { exampleLines, guides } from '../../electron/cli/program/guides.ts';
 import { argumentName, commandsOf } from '../../electron/cli/program/program.ts';
-import { code, linkTo, page, sentence, table } from './markdown.ts';
+import { code, linkTo, sentence, table } from './markdown.ts';
 
 /** All commands with their arguments, options and examples, in the groups of `--help`. */
-export function commandsPage(program: Command): string {
+export function commandBlocks(program: Command): string[] {
   const top = program.commands.filter((command) => !command.name().startsWith('__'));
   const groups = [...new Set(top.map((command) => command.helpGroup()))].map((group) => ({
     title: group.replace(/:$/, ''),
     commands: top.filter((command) => command.helpGroup() === group),
   }));
   const link = (command: Command) => linkTo(`quorate ${command.name()}`, code(command.name()));
-  return page('Commands', [
-    'In a clone of the repository, type `npm run -s quorate --` instead of `quorate`. `<lab>` is required, and `[node]` is optional.',
-    'Results go to stdout, with `--json` as JSON. Progress, questions and errors go to stderr. Without a terminal, commands do not ask for confirmation, but a [recipe that you have not approved](../what-runs.md#recipes-of-other-people) needs `--yes`. See also [Exit codes and errors](exit-codes.md) and [Recipes](recipes.md).',
+  return [
     table(
       ['group', 'commands'],
       groups.map(({ title, commands }) => [linkTo(title), commands.map(link).join(', ')]),
@@ -22,7 +20,7 @@ export function commandsPage(program: Command): string {
       `## ${title}`,
       ...commands.flatMap((command) => commandsOf(command, command.name())).flatMap(section),
     ]),
-  ]);
+  ];
 }
 
 function section({ command, words }: { readonly command: Command; readonly words: string }): string[] {

@@ -1,12 +1,11 @@
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { ActionInfo } from '../../shared/model/recipe.ts';
 import { memoryLimits, nodeLimitsOf, type Parameter } from '../../shared/model/request.ts';
-import { code, linkTo, page, prose, table } from './markdown.ts';
+import { code, linkTo, prose, table } from './markdown.ts';
 
 /** Each recipe with its settings and actions. */
-export function recipesPage(recipes: readonly Recipe[]): string {
-  return page('Recipes', [
-    'A recipe is a kind of lab. Its settings are chosen at the deploy, with `quorate deploy RECIPE --set KEY=VALUE` or under `settings:` in a [lab file](../labs.md#lab-files). Its actions change a running lab: `quorate do LAB ACTION [NODE] --set KEY=VALUE`. `quorate recipes NAME` prints the same in a terminal.',
+export function recipeBlocks(recipes: readonly Recipe[]): string[] {
+  return [
     table(
       ['recipe', 'title', 'nodes', 'by default', 'memory of a node', 'nodes can be added and removed'],
       recipes.map(({ info: recipe }) => [
@@ -19,7 +18,7 @@ export function recipesPage(recipes: readonly Recipe[]): string {
       ]),
     ),
     ...recipes.flatMap(section),
-  ]);
+  ];
 }
 
 function section({ info, logs = [] }: Recipe): string[] {

@@ -6,7 +6,7 @@ import type { RecipeFile } from '../../electron/core/recipe-folders/format/recip
 import { troublesOf } from '../../electron/core/recipe-folders/troubles.ts';
 import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import type { Trouble } from '../../electron/core/recipes/troubles/trouble.ts';
-import { code, page, table } from './markdown.ts';
+import { code, table } from './markdown.ts';
 
 function shippedFile(name: string): RecipeFile {
   const { recipe } = readRecipeFile(readFileSync(join(packageRoot, 'resources/recipes', name, 'recipe.yaml'), 'utf8'));
@@ -14,40 +14,20 @@ function shippedFile(name: string): RecipeFile {
   return recipe;
 }
 
-/** Those of a built-in or shipped recipe. */
+/** Returns the troubles of a built-in or shipped recipe. */
 export const troublesIn = ({ info, troubles }: Recipe): readonly Trouble[] =>
   troubles?.troubles ?? troublesOf(shippedFile(info.kind));
 
-const common = table(
-  ['trouble', 'needs'],
-  [
-    ['`node-killed`, `node-paused`, `node-disconnected`', 'more than one node, as all of these do'],
-    ['`SERVICE-stopped`, `SERVICE-hangs`, `SERVICE-crashes`', 'the `service` of a database'],
-    ['`data-wiped`, `disk-full`', '`data` of the database. The small disk has 64 MiB, so larger data skips the second'],
-    ['`removed-by-hand`', '`leave`'],
-    ['`replication-blocked`', '`ports` of the database'],
-  ],
-);
-
-function sectionOf(recipe: Recipe): readonly string[] {
+/** A heading and a table with the troubles of one recipe. */
+export function troubleBlocks(recipe: Recipe): readonly string[] {
   const repairOf = ({ says, mend, sequel }: Trouble) =>
     says === null
       ? 'none needed'
       : sequel !== undefined
-        ? 'not followed: it tests the verdict'
+        ? 'not tested: the trouble only tests the headline'
         : mend === undefined
-          ? 'buttons'
-          : 'words';
+          ? 'a repair that Quorate can run'
+          : 'steps that you carry out';
   const rows = troublesIn(recipe).map((one) => [code(one.name), one.title, repairOf(one)]);
   return [`## ${recipe.info.kind}`, table(['trouble', 'what has happened', 'advice'], rows)];
 }
-
-/** The troubles of all recipes. */
-export const troublesPage = (recipes: readonly Recipe[]): string =>
-  page('Troubles', [
-    '`quorate recipe test RECIPE --only troubles/NAME` stages one of these in a new lab, and judges it by [the laws](../headline.md#the-laws). With `--keep`, the lab stays if that fails.',
-    '## In every folder',
-    'These follow from a `recipe.yaml`. One of its own `troubles` with the same name replaces them. If a service or its data comes back by itself, the lab only has to be healthy.',
-    common,
-    ...recipes.flatMap(sectionOf),
-  ]);

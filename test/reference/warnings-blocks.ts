@@ -1,9 +1,9 @@
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import { genericWarnings } from '../../shared/model/warning-codes.ts';
-import { code, page, prose, table } from './markdown.ts';
+import { code, prose, table } from './markdown.ts';
 
 /** The warning codes: those of every lab, and a table for each group of recipes that have the same ones. */
-export function warningsPage(recipes: readonly RecipeInfo[]): string {
+export function warningBlocks(recipes: readonly RecipeInfo[]): string[] {
   const all = recipes.flatMap(({ kind, warnings = {} }) =>
     Object.entries(warnings).map((warning) => ({ kind, warning })),
   );
@@ -13,9 +13,7 @@ export function warningsPage(recipes: readonly RecipeInfo[]): string {
     const heading = same.map(({ kind }) => kind).join(', ');
     groups.set(heading, { ...groups.get(heading), [warning[0]]: warning[1] });
   }
-  return page('Warning codes', [
-    'Each warning in [`quorate inspect --json`](inspect.md#warnings) has a code. Without `--json`, it is in brackets at the end of the line. The `message` says what was observed, and the `fix` what to do. The fix depends on the recipe and on the state of the nodes, so look for it there, or in the side panel of the app. Released codes do not change, so scripts and walkthroughs can rely on them, e.g. with the condition `not warnings.database/no-quorum`.',
-    ...[...groups].flatMap(([heading, warnings]) => [
+  return [...groups].flatMap(([heading, warnings]) => [
       `## ${heading}`,
       table(
         ['code', 'meaning'],
@@ -23,6 +21,5 @@ export function warningsPage(recipes: readonly RecipeInfo[]): string {
           .toSorted(([a], [b]) => a.localeCompare(b))
           .map(([name, meaning]) => [code(name), prose(meaning)]),
       ),
-    ]),
-  ]);
+    ]);
 }

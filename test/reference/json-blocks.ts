@@ -1,15 +1,5 @@
 import type { JsonKey, JsonType } from './json-type.ts';
-import { code, linkTo, page, prose, table } from './markdown.ts';
-
-const inspectIntro = [
-  '`quorate inspect LAB --json` prints one object. Later versions can add keys, but keep those that are released. A key with `?` can be missing. Texts for people, such as `message`, can change.',
-  "```sh\nquorate inspect demo --json | jq -r .verdict.text\nquorate inspect demo --json | jq -r '.databases[].replicas[] | select(.answers and .leads) | .node'\n```",
-  'An object with `answers: false` has no current values, only those that this process saw earlier. Each `quorate inspect` is a new process, so for a node that was already killed or paused, keys such as `role` and `leads` are null. The [checks of walkthroughs](conditions.md) use these keys.',
-];
-
-const jsonIntro = [
-  'What the other commands print with `--json`; [`inspect`](inspect.md) has a page of its own. Later versions can add keys, but keep those that are released. A key with `?` can be missing. Texts for people can change.',
-];
+import { code, linkTo, prose, table } from './markdown.ts';
 
 type Keys = readonly JsonKey[];
 
@@ -69,25 +59,22 @@ export const keyTable = (keys: Keys, linkOf: (keys: Keys) => string): string =>
   );
 
 /** A table for each kind of object that `inspect` prints. @throws if a key has no comment */
-export function inspectPage(inspection: JsonType): string {
+export function inspectBlocks(inspection: JsonType): string[] {
   const objects = objectsIn(inspection, '', () => false);
   const bare = [...objects].flatMap(([keys, { path }]) =>
     keys.filter((key) => meaningOf(key) === '').map(({ name }) => `${path}.${name}`),
   );
   if (bare.length > 0) throw new Error(`Users look these keys up, so their types need a comment:\n${bare.join('\n')}`);
   const linkOf = (keys: Keys) => linkTo(objects.get(keys)?.path ?? '', 'object');
-  return page('The JSON of `quorate inspect`', [
-    ...inspectIntro,
-    ...[...objects].flatMap(([keys, { path, comment }]) => [
+  return [...objects].flatMap(([keys, { path, comment }]) => [
       `## ${path === '' ? 'Top level' : code(path)}`,
       path === '' ? '' : prose(comment),
       keyTable(keys, linkOf),
-    ]),
-  ]);
+    ]);
 }
 
 /** A section for each other output. An object that several of them have is described once. */
-export function jsonPage(outputs: JsonType, inspection: JsonType): string {
+export function outputBlocks(outputs: JsonType, inspection: JsonType): string[] {
   const links = new Map<Keys, string>();
   for (const [keys, { path }] of objectsIn(inspection, '', () => false))
     links.set(keys, linkTo(path, 'object').replace('(#', '(inspect.md#'));
@@ -103,9 +90,7 @@ export function jsonPage(outputs: JsonType, inspection: JsonType): string {
     return { ...output, objects };
   });
   const linkOf = (keys: Keys) => links.get(keys) ?? '';
-  return page('The JSON of the other commands', [
-    ...jsonIntro,
-    ...sections.flatMap(({ name, comment, type, objects }) => {
+  return sections.flatMap(({ name, comment, type, objects }) => {
       const top = (type.items ?? type).keys;
       const shape =
         top !== undefined && objects.has(top)
@@ -122,6 +107,5 @@ export function jsonPage(outputs: JsonType, inspection: JsonType): string {
           keyTable(keys, linkOf),
         ]),
       ];
-    }),
-  ]);
+    });
 }

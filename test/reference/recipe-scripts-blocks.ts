@@ -1,0 +1,41 @@
+import { variablesOf, type ScriptKind } from '../../electron/core/recipe-folders/format/variables.ts';
+import { explainNeeds, needNames, type Needs } from '../../electron/core/recipe-folders/privileges.ts';
+import type { ReviewedPrivilege } from '../../shared/model/recipe-folder.ts';
+import { code, table, type Regions } from './markdown.ts';
+
+const scripts: Readonly<Record<ScriptKind, string>> = {
+  node: "services, `status`, `kill`, `holdWrites`, `releaseWrites`, `unreplicated`, `empty`, `install`, the canary's `digest`",
+  data: '`save`, `check`, `prepare` and `load` of `data`',
+  discard: '`discard` of `data`',
+  file: '`lastWrite`',
+  step: 'steps, `run` of a test',
+  move: 'the steps of a trouble',
+  client: "the canary's `prepare` and `list`",
+  series: "the canary's `remove`",
+  write: "the canary's `write` and `has`",
+  probe: "the canary's `probe`",
+};
+
+const everyNeed: Needs = Object.fromEntries(needNames.map((need) => [need, '']));
+
+const levels: Readonly<Record<ReviewedPrivilege['level'], string>> = {
+  usual: 'listed',
+  network: 'highlighted',
+  host: 'only in virtual machines, or with `--allow`',
+};
+
+/** The variables that each kind of script gets, and the privileges that a recipe can request. */
+export const scriptRegions = (): Regions => ({
+  'script-variables': [
+    table(
+      ['script', 'gets'],
+      (Object.keys(scripts) as ScriptKind[]).map((kind) => [scripts[kind], variablesOf[kind].map(code).join(', ')]),
+    ),
+  ],
+  privileges: [
+    table(
+      ['need', 'grants', 'in the review'],
+      explainNeeds(everyNeed).map(({ need, text, level }) => [code(need), text, levels[level]]),
+    ),
+  ],
+});

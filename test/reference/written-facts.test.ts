@@ -1,0 +1,64 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { connectionLimit } from '../../electron/cli/nodes/port-pipe.ts';
+import { recordLimit } from '../../electron/core/labs/recorder.ts';
+import { largestRecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
+import { variablesOf } from '../../electron/core/recipe-folders/format/variables.ts';
+import { longestStatus, statusFieldNames } from '../../electron/core/recipe-folders/observe/status-line.ts';
+import { packageRoot } from '../../electron/lib/package-root.ts';
+import { captureLimits } from '../../shared/model/capture.ts';
+import { largestFile } from '../../shared/model/checked-file.ts';
+import { drillLimit } from '../../shared/model/drill.ts';
+import { maxHistoryEntries } from '../../shared/model/history.ts';
+import { mostLogLines } from '../../shared/model/logs.ts';
+import { folderLimits } from '../../shared/model/recipe-folder.ts';
+import { maxResults } from '../../shared/model/result.ts';
+import { genericWarnings } from '../../shared/model/warning-codes.ts';
+import { quorateRecipes } from '../fakes/quorate-recipes.ts';
+import { size } from './markdown.ts';
+
+// These tests keep the written parts of the reference from outliving the names and numbers in the code.
+const readPage = (name: string) => readFileSync(join(packageRoot, 'docs', 'reference', `${name}.md`), 'utf8');
+const recipes = quorateRecipes.values().map(({ info }) => info);
+const repairPages = readPage('causes') + readPage('refusals');
+
+it.each([
+  ['limits', `${recordLimit} events`],
+  ['limits', `${maxHistoryEntries} changes`],
+  ['limits', `up to ${size(largestFile)}`],
+  ['limits', `${drillLimit.min} to ${drillLimit.max} s`],
+  ['limits', `last ${maxResults} `],
+  ['limits', `last ${captureLimits.files} captures`],
+  ['limits', `${captureLimits.interfaces} interfaces`],
+  ['limits', `${captureLimits.kept.bytes / 1e6} MB or ${captureLimits.kept.packets} packets`],
+  ['limits', `${mostLogLines} lines`],
+  ['limits', `at most ${connectionLimit} `],
+  ['recipe-scripts', `${size(folderLimits.bytes)} and ${folderLimits.files} files`],
+  ['recipe-scripts', `browser ${size(folderLimits.uploadBytes)}`],
+  ['recipe-scripts', `${size(largestRecipeFile)} each`],
+  ['recipe-scripts', `at most ${size(longestStatus)}`],
+  ['recipe-format', size(largestRecipeFile)],
+])('%s.md states the limit of the code: %s', (page, phrase) => {
+  expect(readPage(page).includes(phrase)).toBe(true);
+});
+
+it('recipe-scripts.md has a row for every variable and every field of the status line', () => {
+  const page = readPage('recipe-scripts');
+  const names = [...Object.values(variablesOf).flat(), ...statusFieldNames];
+  expect(names.filter((name) => !page.includes(`\n| \`${name}\` |`))).toEqual([]);
+});
+
+it('every action that the causes and refusals link to exists in its recipe', () => {
+  const linked = [...repairPages.matchAll(/\[`([^`]+)`\]\(recipes\.md#actions-of-([\w-]+)\)/g)];
+  const known = recipes.flatMap(({ kind, actions }) => actions.map(({ id }) => `${kind} ${id}`));
+  expect(linked.length).toBeGreaterThan(20);
+  expect(known).toEqual(expect.arrayContaining(linked.map(([, id, recipe]) => `${recipe} ${id}`)));
+});
+
+it('every warning code that they link to exists', () => {
+  const linked = [...repairPages.matchAll(/\[`([^`]+)`\]\(warnings\.md\)/g)].map(([, code]) => code);
+  const known = [genericWarnings, ...recipes.map(({ warnings = {} }) => warnings)].flatMap(Object.keys);
+  expect(linked.length).toBeGreaterThan(10);
+  expect(known).toEqual(expect.arrayContaining(linked));
+});
