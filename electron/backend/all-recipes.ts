@@ -6,12 +6,15 @@ import { recipes } from '../products/index.ts';
 import { RecipeStore, type RecipeStoreParts } from '../core/recipe-folders/recipe-store.ts';
 import { resultsFile } from '../lib/state/result-lines.ts';
 
-/** The built-in and shipped recipes, and those of the user. Reads nothing yet. */
-export const allRecipes = (parts: Partial<RecipeStoreParts> = {}): RecipeStore =>
+/**
+ * Creates the store of all recipes: the built-in ones, the recipe folders shipped with Quorate, and those that the user
+ * has added. Nothing is read from disk yet.
+ */
+export const allRecipes = (overrides: Partial<RecipeStoreParts> = {}): RecipeStore =>
   new RecipeStore({
     builtIn: recipes,
     shipped: join(packageRoot, 'resources', 'recipes'),
     state: join(stateFolder(thisHost()), 'recipes'),
     results: resultsFile(stateFolder(thisHost())),
-    ...parts,
+    ...overrides,
   });

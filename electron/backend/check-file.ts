@@ -12,46 +12,48 @@ import { checkLabFile, readLabFile } from '../core/requests/lab-file.ts';
 import { readRequest, type RequestContext } from '../core/requests/request.ts';
 
 /**
- * Checks a lab file, a preseed, a walkthrough or an experiment without an engine, and finds all its mistakes. What it
- * is depends on its contents.
+ * Validates a lab file, preseed, walkthrough or experiment without an engine, and reports all its errors. The kind of
+ * file is detected from its name and contents.
  */
 export function checkFile({ text, note }: PlainText, name: string, recipes: RequestContext['recipes']): CheckedFile {
   const notes = note === null ? [] : [note];
   const context = { recipes, taken: [] };
   if (isWalkthrough(text, name)) {
     const { walkthrough, problems, warnings } = readWalkthrough(text, recipes);
-    const all = [...notes, ...(walkthrough === null ? [] : notesOn(walkthrough))];
+    const allNotes = [...notes, ...(walkthrough === null ? [] : notesOn(walkthrough))];
     return {
       kind: 'walkthrough',
       problems,
       warnings,
-      notes: all,
+      notes: allNotes,
       lab: null,
       ...(walkthrough && { size: sizeOf(walkthrough) }),
     };
   }
   if (isExperiment(text, name)) return { ...checkExperiment(text, recipes), notes };
-  const preseed = preseedIn(text, recipes);
+  const preseed = detectPreseed(text, recipes);
   if (preseed !== null) {
     const errors = new AllErrors();
     errors.of(() => readRequest(preseed, context), null);
-    // The other errors depend on the preseed of the other nodes.
+    // Report only errors located in this text. The others depend on the preseeds of the other nodes.
     const problems = problemsOf(errors.all.filter(({ at }) => at !== undefined));
-    return { kind: 'preseed', problems, notes, lab: labOf(preseed) };
+    return { kind: 'preseed', problems, notes, lab: toLabSummary(preseed) };
   }
   const file = readLabFile(text);
   const mistakes = checkLabFile(file, context);
   const problems = problemsOf(mistakes);
-  if (file.nearest !== null) return { kind: null, problems, notes, lab: labOf(file.nearest) };
+  if (file.nearest !== null) return { kind: null, problems, notes, lab: toLabSummary(file.nearest) };
   return {
     kind: 'lab file',
     problems,
     notes,
-    lab: file.input && labOf(file.input, mistakes.length === 0 ? context : null),
+    lab: file.input && toLabSummary(file.input, mistakes.length === 0 ? context : null),
   };
 }
 
-/** They are Markdown, and begin with lines `key: value` between `---`. */
+/**
+ * Whether a file is a walkthrough: it has a Markdown extension, or front matter (between `---` lines) with a `title`.
+ */
 const isWalkthrough = (text: string, name: string) =>
   /\.(?:md|markdown)$/i.test(name) || /^title:/m.test(/^\s*---[ \t]*\n([^]*?)\n---[ \t]*\n/.exec(text)?.[1] ?? '');
 
@@ -67,7 +69,10 @@ function checkExperiment(text: string, recipes: RequestContext['recipes']): Omit
   return { kind: 'experiment', problems, lab: null, ...(problems.length === 0 ? { size } : {}) };
 }
 
-function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInput | null {
+/**
+ * If a recipe recognises the text as one of its preseeds, returns a deploy request with that preseed; otherwise null.
+ */
+function detectPreseed(text: string, recipes: RequestContext['recipes']): RequestInput | null {
   for (const {
     info: { kind: recipe },
     settingsFrom,
@@ -79,10 +84,10 @@ function preseedIn(text: string, recipes: RequestContext['recipes']): RequestInp
 }
 
 /**
- * The input in the form of a request, as far as its values have the right types.
- * @param context if it is valid, to fill in its defaults
+ * Converts an input to the form of a request, keeping only values that have the right type.
+ * @param context pass it if the input is valid, to fill in the defaults
  */
-function labOf(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
+function toLabSummary(input: RequestInput, context: RequestContext | null = null): NonNullable<CheckedFile['lab']> {
   const { recipe, name = '', settings = {}, on, vm, then = [] } = input;
   if (context !== null) return { ...readRequest(input, context), name };
   const [nodes, memoryMiB] = [Number(input.nodes), Number(input.memoryMiB)];

@@ -13,7 +13,9 @@ import { netImage, type Images } from '../../engines/images/images.ts';
 import { linksTitle } from '../../../shared/links/titles.ts';
 import { wantedLinks } from './wanted-links.ts';
 
-/** `RunsDeps` has all of this. */
+/**
+ * The services needed to change link faults (delay, loss or cuts between nodes). `RunsDeps` satisfies this interface.
+ */
 export interface LinkDeps {
   /** The engine of the lab. */
   readonly engine: Engine;
@@ -24,48 +26,60 @@ export interface LinkDeps {
   readonly images: Pick<Images, 'ensure' | 'tag'>;
 }
 
+/** The hooks that a caller can attach to a change of link faults. */
 export interface LinkOptions extends Partial<Pick<LinkWork, 'signal' | 'onCommand'>> {
-  /** Can refuse the change before it begins. */
+  /** Called before the change begins. It can refuse the change by throwing. */
   readonly check?: (edit: LinkEdit) => Promise<void>;
-  /** Called when the input is accepted, before the first command. */
+  /** Called with the change's title once the input is accepted, before the first command. */
   readonly onTitle?: (title: string) => void;
 }
 
-/** Milliseconds to wait for the servers to say who leads. */
-const rolesTimeout = 10_000;
+/** How long to wait for the servers to report their roles, when a partition names a role such as `leader`. */
+const rolesTimeoutMs = 10_000;
 
-/** Sets or repairs links, all at once. @throws LabError 'input/unknown' | 'input/invalid' | 'engine/*' | 'image/*' */
+/**
+ * Sets or clears faults on the given links, all at once.
+ * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/*' | 'image/*'
+ */
 export const setLinks = async (
   deps: LinkDeps,
   input: CallInput<'links.set'>,
   options?: LinkOptions,
-): Promise<LinksChanged> => apply(deps, input.lab, await planLinks(deps, input), options);
+): Promise<LinksChanged> => applyChange(deps, input.lab, await planLinks(deps, input), options);
 
-/** Splits a lab, in place of its earlier cuts. @throws as {@link setLinks} */
+/** Partitions a lab's network, replacing its earlier cuts. @throws as {@link setLinks} */
 export const partitionLab = async (
   deps: LinkDeps,
   input: CallInput<'links.partition'>,
   options?: LinkOptions,
-): Promise<LinksChanged> => apply(deps, input.lab, await planSplit(deps, input), options);
+): Promise<LinksChanged> => applyChange(deps, input.lab, await planLabPartition(deps, input), options);
 
 /**
- * Ends all faults of links. Nodes that are stopped or disconnected stay so.
+ * Removes all link faults. Nodes that are stopped or disconnected stay that way.
  * @throws LabError 'input/unknown' | 'engine/*'
  */
 export const healLinks = async (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
-  apply(deps, lab, await planHealing(deps, lab), options);
+  applyChange(deps, lab, await planHealing(deps, lab), options);
 
-/** Takes the end from all timed faults. @throws as {@link healLinks} */
+/** Makes all timed link faults permanent by removing their expiry. @throws as {@link healLinks} */
 export const keepLinks = (deps: LinkDeps, lab: string, options?: LinkOptions): Promise<LinksChanged> =>
-  apply(deps, lab, { title: 'Keep the timed faults: their end would lose data', editAt: () => withoutEnds }, options);
+  applyChange(
+    deps,
+    lab,
+    { title: 'Keep the timed faults: their end would lose data', editAt: () => withoutEnds },
+    options,
+  );
 
-/** What one of these would do. Changes nothing. @throws LabError as they would */
+/**
+ * Returns the title and commands of a set, partition or heal request without changing anything.
+ * @throws LabError as the change itself would
+ */
 export async function previewLinks(deps: LinkDeps, input: CallInput<'links.preview'>): Promise<LinksPreview> {
   const { engine, images } = deps;
   const { title, editAt } = await ('links' in input
     ? planLinks(deps, input)
     : 'partition' in input
-      ? planSplit(deps, input)
+      ? planLabPartition(deps, input)
       : planHealing(deps, input.lab));
   const [image, edit] = [await images.tag(netImage), editAt(Date.now())];
   const lines = await engine.links.lines(input.lab, edit, image);
@@ -73,17 +87,20 @@ export async function previewLinks(deps: LinkDeps, input: CallInput<'links.previ
   return { title, lines, buildsImage: needsImage && !(await engine.images.has(image)) };
 }
 
-interface Change {
+interface PlannedLinkChange {
   readonly title: string;
-  /** @param start from when the time of the new faults counts */
-  readonly editAt: (start: Millis) => LinkEdit;
+  /**
+   * Returns the edit to apply to the lab's link faults.
+   * @param startedAt the time from which the duration of new timed faults counts
+   */
+  readonly editAt: (startedAt: Millis) => LinkEdit;
 }
 
-async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'links.set'>): Promise<Change> {
-  return timed(linksTitle(links), withLinks, wantedLinks(lab, await deps.labs.find(lab), links), seconds);
+async function planLinks(deps: LinkDeps, { lab, links, seconds }: CallInput<'links.set'>): Promise<PlannedLinkChange> {
+  return buildChange(linksTitle(links), withLinks, wantedLinks(lab, await deps.labs.find(lab), links), seconds);
 }
 
-async function planSplit(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<Change> {
+async function planLabPartition(deps: LinkDeps, input: CallInput<'links.partition'>): Promise<PlannedLinkChange> {
   const { lab, partition, network, seconds } = input;
   const found = await deps.labs.find(lab);
   const nodes = found.nodes.map(({ node, labels }) => {
@@ -93,40 +110,53 @@ async function planSplit(deps: LinkDeps, input: CallInput<'links.partition'>): P
   const hasOnlyNames = wordsOf(partition).every((word) => nodes.some(({ name }) => name === word));
   const view = hasOnlyNames
     ? { name: lab, nodes, databases: [] }
-    : await deps.labs.inspect(lab, { timeout: rolesTimeout });
+    : await deps.labs.inspect(lab, { timeout: rolesTimeoutMs });
   const { title, links } = planPartition(view, partition);
   const inNetwork = (link: LinkInput) => (network === undefined ? link : { ...link, network });
   const cuts = wantedLinks(lab, found, links.map(inNetwork), { skipsUnlinked: true });
   if (cuts.length === 0) throw new LabError('input/invalid', 'These nodes have no link to cut.', { field: 'network' });
-  return timed(network === undefined ? title : `${title} (in ${network})`, withPartition, cuts, seconds);
+  return buildChange(network === undefined ? title : `${title} (in ${network})`, withPartition, cuts, seconds);
 }
 
-async function planHealing(deps: LinkDeps, lab: string): Promise<Change> {
+async function planHealing(deps: LinkDeps, lab: string): Promise<PlannedLinkChange> {
   await deps.labs.find(lab);
   return { title: 'Heal all links', editAt: () => () => [] };
 }
 
-function timed(title: string, add: typeof withLinks, links: readonly LabLink[], seconds: number | undefined): Change {
-  if (seconds === undefined) return { title, editAt: () => (now) => add(now, links) };
-  const ending = (start: Millis) => links.map((link) => ({ ...link, until: start + Math.round(seconds * 1000) }));
-  return { title: `${title}, for ${seconds} s`, editAt: (start) => (now) => add(now, ending(start)) };
+function buildChange(
+  title: string,
+  add: typeof withLinks,
+  links: readonly LabLink[],
+  seconds: number | undefined,
+): PlannedLinkChange {
+  if (seconds === undefined) return { title, editAt: () => (current) => add(current, links) };
+  const withExpiry = (startedAt: Millis) =>
+    links.map((link) => ({ ...link, until: startedAt + Math.round(seconds * 1000) }));
+  return {
+    title: `${title}, for ${seconds} s`,
+    editAt: (startedAt) => (current) => add(current, withExpiry(startedAt)),
+  };
 }
 
-/** Replaces the faults of links by those that `edit` makes of them. @throws LabError 'engine/*' | 'image/*' */
+/**
+ * Replaces the lab's link faults with the result of applying `edit` to them.
+ * @throws LabError 'engine/*' | 'image/*'
+ */
 export const editLinks = (deps: LinkDeps, lab: string, edit: LinkEdit, options?: LinkOptions): Promise<LinksChanged> =>
-  apply(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
+  applyChange(deps, lab, { title: 'Change the links', editAt: () => edit }, options);
 
-async function apply(
+async function applyChange(
   { engine, images }: LinkDeps,
   lab: string,
-  { title, editAt }: Change,
+  { title, editAt }: PlannedLinkChange,
   { signal = new AbortController().signal, onCommand = () => undefined, check, onTitle }: LinkOptions = {},
 ): Promise<LinksChanged> {
   await check?.(editAt(Date.now()));
   onTitle?.(title);
   let startedAt = Date.now();
-  // The time that the image or another change has taken does not count.
-  const edit: LinkEdit = (now) => editAt((startedAt = Date.now()))(now);
+  // Start the clock only when the edit is applied, so that building the image or waiting for another change does not
+  // shorten a timed fault.
+  const edit: LinkEdit = (current) => editAt((startedAt = Date.now()))(current);
   const image = () => images.ensure(netImage, () => undefined, signal, engine);
   const links = await engine.links.change(lab, edit, { signal, onCommand, image });
   return { title, links, startedAt, endedAt: Date.now() };

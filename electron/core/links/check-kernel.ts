@@ -3,16 +3,17 @@ import type { Engine } from '../../engines/engine.ts';
 import { netImage, type Images } from '../../engines/images/images.ts';
 
 /**
- * Tries what faults of links and captures need of an engine's kernel.
- * @param builds whether to build the image of sidecars if it is missing
- * @returns null without that image; empty for an engine without sidecars, or with a kernel on each of its hosts
+ * Tests whether an engine's kernel has the features that link faults and packet captures need.
+ * @param mayBuildImage whether to build the sidecar image if it is missing
+ * @returns null if that image is missing and may not be built; an empty list for an engine without sidecars, or one
+ *   whose hosts each have their own kernel
  */
 export async function checkKernel(
   { engine, images }: { readonly engine: Engine; readonly images: Pick<Images, 'ensure' | 'tag'> },
-  builds: boolean,
+  mayBuildImage: boolean,
   signal: AbortSignal,
 ): Promise<readonly KernelCheck[] | null> {
   if (engine.traits.hasSidecars !== true || engine.links.check === undefined) return [];
-  if (!builds && !(await engine.images.has(await images.tag(netImage)))) return null;
+  if (!mayBuildImage && !(await engine.images.has(await images.tag(netImage)))) return null;
   return engine.links.check(await images.ensure(netImage, () => undefined, signal, engine));
 }

@@ -4,26 +4,30 @@ import { linkAmounts, type LinkState, type Partition } from '../../../shared/mod
 
 interface CommonOptions {
   readonly network?: string;
-  /** E.g. `30s`. */
+  /** How long the fault lasts, e.g. `30s`. */
   readonly for?: string;
   readonly forecast?: true;
   readonly force?: true;
 }
 
+/** The command line options of `quorate link`. */
 export interface LinkOptions extends CommonOptions {
-  /** E.g. `200ms`. */
+  /** The added delay, e.g. `200ms`. */
   readonly delay?: string;
   readonly jitter?: string;
-  /** Percentage. */
+  /** The packet loss, as a percentage. */
   readonly loss?: string;
-  /** E.g. `10mbit`. */
+  /** The bandwidth limit, e.g. `10mbit`. */
   readonly rate?: string;
   readonly port?: string;
   readonly cut?: true;
   readonly oneWay?: true;
 }
 
-/** The value of a shape is true if it names no node. */
+/**
+ * The command line options of `quorate partition`. The value of a shape is the node that it names, or true if it names
+ * none.
+ */
 export interface PartitionOptions extends CommonOptions {
   readonly isolate?: string | true;
   readonly bridge?: string | true;
@@ -31,7 +35,7 @@ export interface PartitionOptions extends CommonOptions {
   readonly ring?: true;
 }
 
-/** The options of `quorate link` as a fault. @throws LabError 'input/invalid' */
+/** Parses the options of `quorate link` into a link fault. @throws LabError 'input/invalid' */
 export function readFault(options: LinkOptions): Omit<LinkState, 'from' | 'to'> {
   const { delay = '0', loss = '0', jitter, rate, port } = options;
   const fault = {
@@ -46,30 +50,37 @@ export function readFault(options: LinkOptions): Omit<LinkState, 'from' | 'to'> 
   return fault;
 }
 
-/** `--for` as a part of a call. @throws LabError 'input/invalid' */
+/** Parses `--for` into the `seconds` field of an RPC call. @throws LabError 'input/invalid' */
 export const readSeconds = (options: CommonOptions): { readonly seconds?: number } =>
   options.for === undefined ? {} : { seconds: optionAmount('for', options.for, linkAmounts.for) };
 
-/** The arguments of `quorate partition`. @throws LabError 'input/invalid' unless they name exactly one partition */
+/**
+ * Parses the arguments of `quorate partition`.
+ * @throws LabError 'input/invalid' unless they describe exactly one partition
+ */
 export function readPartition(
   sides: readonly string[],
   { isolate, bridge, oneWay, ring }: PartitionOptions,
 ): Partition {
-  const around = (shape: 'isolate' | 'bridge' | 'one-way', node: string | true | undefined): Partition[] =>
+  const shapeAroundNode = (shape: 'isolate' | 'bridge' | 'one-way', node: string | true | undefined): Partition[] =>
     node === undefined ? [] : [node === true ? { shape } : { shape, node }];
   const groups = sides.map((side) => side.split(',').filter((name) => name !== ''));
   if (sides.length > 0 && oneWay === true && [isolate, bridge, ring].every((one) => one === undefined))
     return { shape: 'groups', groups, oneWay };
-  const named: readonly Partition[] = [
+  const partitions: readonly Partition[] = [
     ...(sides.length === 0 ? [] : [{ shape: 'groups' as const, groups }]),
-    ...around('isolate', isolate),
-    ...around('bridge', bridge),
-    ...around('one-way', oneWay),
+    ...shapeAroundNode('isolate', isolate),
+    ...shapeAroundNode('bridge', bridge),
+    ...shapeAroundNode('one-way', oneWay),
     ...(ring === true ? [{ shape: 'ring' as const }] : []),
   ];
-  if (named[0] !== undefined && named.length === 1) return named[0];
-  throw new LabError('input/invalid', `Name either the sides or one shape${named.length > 1 ? ', not several' : ''}.`, {
-    field: 'shape',
-    fix: 'E.g. `node-1 node-2,node-3`, `--isolate leader`, `--bridge node-2`, `--one-way node-1` or `--ring`.',
-  });
+  if (partitions[0] !== undefined && partitions.length === 1) return partitions[0];
+  throw new LabError(
+    'input/invalid',
+    `Name either the sides or one shape${partitions.length > 1 ? ', not several' : ''}.`,
+    {
+      field: 'shape',
+      fix: 'E.g. `node-1 node-2,node-3`, `--isolate leader`, `--bridge node-2`, `--one-way node-1` or `--ring`.',
+    },
+  );
 }

@@ -3,85 +3,90 @@ import { memberActions } from '../../../shared/model/member-actions.ts';
 import type { RecipeInfo } from '../../../shared/model/recipe.ts';
 import type { LabRequest, NextAction, Setting } from '../../../shared/model/request.ts';
 
-/** A lab as it is now, in the terms of a lab file. */
+/** The current state of a lab, in the terms of a lab file. */
 export interface PresentLab {
-  /** As it was deployed. */
+  /** The request with which the lab was deployed. */
   readonly request: LabRequest;
-  /** The nodes that `nodes` counts, in the order of their numbers. */
+  /** The nodes that the key `nodes` counts, in numerical order. */
   readonly members: readonly string[];
-  /** All that have run from lab files: after the deploy, and by `apply`. */
+  /** All actions from lab files that have run, both after the deploy and through `quorate apply`. */
   readonly actions: readonly NextAction[];
 }
 
-/** A value that only a new lab can have. */
+/** A difference in a value that cannot be changed in an existing lab, so that the lab must be replaced. */
 export interface FixedDifference {
-  /** E.g. `settings.transport`, `then.2`. */
+  /** The key in the lab file, e.g. `settings.transport` or `then.2`. */
   readonly key: string;
   readonly lab: Setting | null;
   readonly file: Setting | null;
 }
 
-/** How a lab file differs from a lab. */
+/** How a lab file differs from an existing lab, i.e. what `quorate apply` has to do. */
 export interface LabChanges {
   readonly needsReplace: readonly FixedDifference[];
-  /** Number of nodes to add. */
+  /** The number of nodes to add. */
   readonly add: number;
-  /** The nodes with the highest numbers. */
+  /** The nodes to remove, which are those with the highest numbers. */
   readonly remove: readonly string[];
-  /** To run after that. */
+  /** The actions to run after nodes have been added or removed. */
   readonly actions: readonly NextAction[];
 }
 
-/** By how many nodes these actions grow a lab. `nodes` of a lab file is the number before them. */
+/**
+ * Returns the net number of nodes that these actions add. The key `nodes` of a lab file is the number before they run.
+ */
 export const growthBy = (actions: readonly NextAction[]): number =>
   actions.reduce(
     (sum, one) => sum + Number(one.do === memberActions.add.id) - Number(one.do === memberActions.remove.id),
     0,
   );
 
-/** @param wanted a lab file with all its defaults */
+/** Compares an existing lab with a lab file. @param desired the lab file, with all its defaults filled in */
 export function labChanges(
   { request, members, actions }: PresentLab,
-  wanted: LabRequest,
+  desired: LabRequest,
   info: RecipeInfo,
 ): LabChanges {
-  const { then = [] } = wanted;
-  const values = (of: LabRequest): Readonly<Record<string, Setting>> => ({
-    recipe: of.recipe,
-    memoryMiB: of.memoryMiB,
-    on: of.on ?? request.on ?? '',
-    vm: of.vm === true,
-    // A lab from an earlier version lacks the newer settings.
+  const { then = [] } = desired;
+  const getImmutableValues = (source: LabRequest): Readonly<Record<string, Setting>> => ({
+    recipe: source.recipe,
+    memoryMiB: source.memoryMiB,
+    on: source.on ?? request.on ?? '',
+    vm: source.vm === true,
+    // A lab deployed by an earlier version lacks the newer settings, so use their defaults.
     ...Object.fromEntries(
-      (wanted.recipe === request.recipe ? info.parameters : []).map((one) => [
+      (desired.recipe === request.recipe ? info.parameters : []).map((one) => [
         `settings.${one.key}`,
-        of.settings[one.key] ?? one.default,
+        source.settings[one.key] ?? one.default,
       ]),
     ),
   });
-  const now = values(request);
-  const differing = Object.entries(values(wanted)).flatMap(([key, file]) =>
-    now[key] === file ? [] : [{ key, lab: now[key] ?? null, file }],
+  const current = getImmutableValues(request);
+  const differing = Object.entries(getImmutableValues(desired)).flatMap(([key, file]) =>
+    current[key] === file ? [] : [{ key, lab: current[key] ?? null, file }],
   );
-  const undone = actions.flatMap((done, index) => {
+  const changedActions = actions.flatMap((done, index) => {
     const next = then[index];
     return next !== undefined && isSameAction(done, next)
       ? []
       : [{ key: `then.${index}`, lab: actionLine(done), file: next === undefined ? null : actionLine(next) }];
   });
-  const count = wanted.nodes + growthBy(then.slice(0, actions.length));
+  const targetNodes = desired.nodes + growthBy(then.slice(0, actions.length));
   return {
-    needsReplace: [...differing, ...undone],
-    add: Math.max(0, count - members.length),
-    remove: members.slice(count).toReversed(),
+    needsReplace: [...differing, ...changedActions],
+    add: Math.max(0, targetNodes - members.length),
+    remove: members.slice(targetNodes).toReversed(),
     actions: then.slice(actions.length),
   };
 }
 
-/** Only the settings that it ran with are compared, since an action can have got more since. */
+/**
+ * Whether an action that has run matches one in the lab file. Only the settings that it ran with are compared, because
+ * a later version may have added more.
+ */
 const isSameAction = (done: NextAction, next: NextAction): boolean =>
   done.do === next.do && done.on === next.on && isDeepStrictEqual({ ...next.with, ...done.with }, next.with);
 
-/** E.g. `max-voters value=5`, `evacuate node-2`. */
+/** Formats an action on one line, e.g. `max-voters value=5` or `evacuate node-2`. */
 export const actionLine = (action: NextAction): string =>
   [action.do, action.on ?? [], Object.entries(action.with).map(([key, value]) => `${key}=${value}`)].flat().join(' ');

@@ -10,73 +10,80 @@ import { AllErrors } from '../../lib/all-errors.ts';
 import { labFileShape } from './lab-keys.ts';
 import { readRequest, type RequestContext } from './request.ts';
 
-/** A lab file as far as it could be read. */
+/** A parsed lab file: as much of it as could be read, and its validation errors. */
 export interface LabFile {
-  /** Without the values that {@link mistakes} refuses. Null if no recipe can be read. */
+  /**
+   * The deploy request, without the values that {@link mistakes} rejects. Null if the file names no readable recipe.
+   */
   readonly input: RequestInput | null;
   readonly mistakes: readonly Mistake[];
-  /** The nearest lab, if this is a file of another program. */
+  /** If the file belongs to another program, the lab that comes closest to what it describes. */
   readonly nearest: RequestInput | null;
   /**
-   * The errors of a later check, with the place in the file of those that have a field, e.g. `nodes` or `settings.tls`.
-   * @param elsewhere fields whose values are not from the file
+   * Adds the position in the file to those errors of a later check that have a field, e.g. `nodes` or `settings.tls`.
+   * @param overriddenFields the fields whose values do not come from the file
    */
-  locate(errors: readonly WireError[], elsewhere?: readonly string[]): readonly Mistake[];
+  locate(errors: readonly WireError[], overriddenFields?: readonly string[]): readonly Mistake[];
 }
 
-/** Reads a lab file (`*.quorate.yaml`), as far as that is possible without its recipe. */
+/** Parses a lab file (`*.quorate.yaml`), and validates it as far as is possible without its recipe. */
 export function readLabFile(text: string): LabFile {
   const yaml = new YamlText(text);
-  const other = yaml.find(['recipe']) === undefined ? otherFile(text, yaml) : null;
-  if (other !== null)
-    return { input: null, mistakes: [other.mistake], nearest: other.nearest, locate: (errors) => errors };
+  const foreignFile = yaml.find(['recipe']) === undefined ? otherFile(text, yaml) : null;
+  if (foreignFile !== null)
+    return { input: null, mistakes: [foreignFile.mistake], nearest: foreignFile.nearest, locate: (errors) => errors };
   const { value, found } = checkYaml(yaml, labFileShape);
   return labFileIn(value, found);
 }
 
-/** The lab that these keys of a checked file describe. */
+/** Builds a `LabFile` from the lab keys of a YAML document that has already been checked. */
 export function labFileIn(values: Partial<typeof labFileShape.blank> | null, found: Findings): LabFile {
   const { recipe, then, ...others } = onlyWritten(values ?? {}, { path: [], found });
   return {
     input: recipe === undefined ? null : { recipe, ...others, ...(then && { then: [...then] }) },
     mistakes: found.mistakes,
     nearest: null,
-    locate: (errors, elsewhere = []) => errors.map((one) => locate(found, one, elsewhere)),
+    locate: (errors, overriddenFields = []) => errors.map((one) => locate(found, one, overriddenFields)),
   };
 }
 
 /**
- * Everything that is wrong with a lab file.
- * @param asked what it asks for, if options have changed that, and the fields that they have changed
+ * Returns all validation errors of a lab file, including those that depend on its recipe.
+ * @param overrides the request after command line options have changed it, and the fields that they changed
  */
 export function checkLabFile(
   file: LabFile,
   context: RequestContext,
-  asked: { readonly input: RequestInput | null; readonly elsewhere: readonly string[] } = { ...file, elsewhere: [] },
+  overrides: { readonly input: RequestInput | null; readonly elsewhere: readonly string[] } = {
+    ...file,
+    elsewhere: [],
+  },
 ): readonly Mistake[] {
   const errors = new AllErrors();
-  if (asked.input !== null) errors.of(() => readRequest(asked.input as RequestInput, context), null);
-  return [...file.mistakes, ...laterMistakes(file, errors.all, asked.elsewhere)];
+  if (overrides.input !== null) errors.of(() => readRequest(overrides.input as RequestInput, context), null);
+  return [...file.mistakes, ...laterMistakes(file, errors.all, overrides.elsewhere)];
 }
 
 /**
- * The errors of `readRequest` with their places. What the file's own check has refused is missing in the input, and not
- * reported again.
+ * Adds positions in the file to the errors of `readRequest`. Errors about a value that the file's own check has already
+ * rejected, and that is therefore missing from the input, are dropped.
  */
 export function laterMistakes(
   file: LabFile,
   errors: readonly WireError[],
-  elsewhere: readonly string[] = [],
+  overriddenFields: readonly string[] = [],
 ): readonly Mistake[] {
-  const refused = new Set(file.mistakes.map(({ field }) => partOf(field)));
-  return file.locate(errors, elsewhere).filter(({ field }) => !refused.has(partOf(field)));
+  const rejectedFields = new Set(file.mistakes.map(({ field }) => getDeduplicationKey(field)));
+  return file.locate(errors, overriddenFields).filter(({ field }) => !rejectedFields.has(getDeduplicationKey(field)));
 }
 
-/** The whole action for the fields of one in `then`. */
-const partOf = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? field;
+/**
+ * Returns the field by which errors are deduplicated: `then.N` for any field of an action, otherwise the field itself.
+ */
+const getDeduplicationKey = (field = '') => /^then\.\d+/.exec(field)?.[0] ?? field;
 
-function locate(found: Findings, error: Mistake, elsewhere: readonly string[]): Mistake {
-  if (error.field === undefined || elsewhere.includes(error.field)) return error;
+function locate(found: Findings, error: Mistake, overriddenFields: readonly string[]): Mistake {
+  if (error.field === undefined || overriddenFields.includes(error.field)) return error;
   const keys = error.field.split('.');
   const path = [keys, ['settings', ...keys]].find((one) => found.has(one));
   return path === undefined ? error : { ...error, at: found.placeOfValue(path, error.at) };

@@ -5,13 +5,13 @@ import { listOf, mapped, refined, type Shape } from '../../lib/files/shape/shape
 import { amount, settingValue, settingValues, text, truth } from '../../lib/files/shape/values.ts';
 
 /**
- * A wrong value stays as it was typed, for `readRequest`: the limits depend on the recipe, and an option can replace
- * the value.
+ * The shape of an amount that `readRequest` validates later. An invalid value is passed on as it was typed, because the
+ * limits depend on the recipe, and a command line option can override the value.
  */
-function checkedLater(wanted: Wanted): Shape<number | string> {
-  const { what, schema } = amount(wanted);
+function deferredAmount(limits: Wanted): Shape<number | string> {
+  const { what, schema } = amount(limits);
   const typed = mapped(settingValue, (value) => {
-    const read = readAmount(value, wanted);
+    const read = readAmount(value, limits);
     return 'value' in read ? read.value : typeof value === 'number' ? value : String(value);
   });
   return { ...typed, what, schema };
@@ -28,7 +28,7 @@ const action = refined(
     { synonyms: { action: 'do', node: 'on', settings: 'with' } },
   ),
   { do: '' },
-  // A wrong action stays in the list, so that the ones after it keep their numbers.
+  // An invalid action stays in the list, so that the ones after it keep their numbers.
   (values, spot) => ({ do: '', ...onlyWritten(values, spot) }),
 );
 
@@ -39,11 +39,15 @@ export const labKeys = {
     'The name of a recipe, or the path of its folder. A path such as `./nats` begins at this file.',
   ),
   nodes: optional(
-    checkedLater({ unit: '', ...nodeLimits }),
+    deferredAmount({ unit: '', ...nodeLimits }),
     null,
     'The number of nodes. Each recipe has its own default and maximum.',
   ),
-  memoryMiB: optional(checkedLater(memoryLimits), null, 'The memory limit of each node. Default: that of the recipe.'),
+  memoryMiB: optional(
+    deferredAmount(memoryLimits),
+    null,
+    'The memory limit of each node. Default: that of the recipe.',
+  ),
   settings: optional(
     settingValues,
     null,
@@ -56,12 +60,12 @@ export const labKeys = {
   ),
 };
 
-/** What people write for {@link labKeys}. */
+/** Other names that people write for {@link labKeys}, and the key that each one means. */
 export const labSynonyms = { memory: 'memoryMiB', mem: 'memoryMiB', ram: 'memoryMiB' };
 
 const { recipe, then, ...others } = labKeys;
 
-/** A lab file, which has the same options as `quorate deploy`. */
+/** The schema of a lab file, which has the same options as `quorate deploy`. */
 export const labFileShape = section(
   'a lab file',
   {

@@ -17,23 +17,23 @@ import { collectSettings, shorten } from './read-settings.ts';
 import { readFollowUps, type RecipeRules } from './read-next.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
-/** What is needed to validate a request. */
+/** What is needed to validate a deploy request. */
 export interface RequestContext {
   readonly recipes: Catalogue<RecipeRules>;
-  /** Names of existing labs. */
+  /** The names of the existing labs. */
   readonly taken: readonly string[];
 }
 
 /**
- * Validates a request and fills in all defaults.
+ * Validates a deploy request, from a lab file, the command line or the app, and fills in all defaults.
  * @throws LabError 'input/invalid' | 'input/unknown' | 'input/taken' with `field`, the reason, and a fix if there is
- *   one. If several values are invalid, the rest is in `others`
+ *   one. If several values are invalid, the further errors are in `others`
  */
 export function readRequest(input: RequestInput, context: RequestContext): LabRequest {
   const parsed = v.safeParse(requestInput, input);
-  if (!parsed.success) throw parsed.issues.map(wrongType).reduce(joinErrors);
-  const { recipe: asked, recipeVersion, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
-  const recipe = recipeFor({ recipe: asked, recipeVersion }, context);
+  if (!parsed.success) throw parsed.issues.map(toTypeError).reduce(joinErrors);
+  const { recipe: recipeName, recipeVersion, name, nodes, memoryMiB, settings, on, vm, then } = parsed.output;
+  const recipe = recipeFor({ recipe: recipeName, recipeVersion }, context);
   const { info } = recipe;
   const { kind } = info;
   const errors = new AllErrors();
@@ -42,28 +42,31 @@ export function readRequest(input: RequestInput, context: RequestContext): LabRe
     name: errors.of(() => (name === undefined ? freeName(kind, context.taken) : readName(name, context.taken)), ''),
     recipe: kind,
     ...(recipe.version === undefined ? {} : { recipeVersion: recipe.version }),
-    // With the most nodes, no action after the deploy is refused only because this number is.
+    // If the number is invalid, continue with the maximum, so that no follow-up action is refused merely because of it.
     nodes: errors.of(() => needAmount(nodes ?? info.defaultNodes, nodeBounds, 'nodes'), nodeBounds.max),
     memoryMiB: errors.of(
       () => needAmount(memoryMiB ?? info.memoryMiB ?? memoryLimits.default, memoryLimits, 'memoryMiB'),
       0,
     ),
     settings: collectSettings(settings ?? {}, info.parameters, errors),
-    ...errors.of(() => readPlace(on, vm), {}),
+    ...errors.of(() => readEngineTarget(on, vm), {}),
   };
   const areValid = errors.all.length === 0;
-  const inTexts = new AllErrors();
-  inTexts.of(() => recipe.check?.(request), undefined);
-  // Some conflicts are only there because a default has replaced what was refused. Mistakes within a text do not depend
-  // on other settings.
-  for (const error of inTexts.all) if (areValid || error.at !== undefined) errors.add(fromWireError(error));
-  const next = readFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
+  const recipeErrors = new AllErrors();
+  recipeErrors.of(() => recipe.check?.(request), undefined);
+  // If a value was rejected and replaced with its default, the recipe's check may find conflicts that are not real.
+  // Then report only errors with a position inside a text, which do not depend on other settings.
+  for (const error of recipeErrors.all) if (areValid || error.at !== undefined) errors.add(fromWireError(error));
+  const followUps = readFollowUps(then ?? [], areValid ? recipe : { info }, request, errors);
   errors.end();
-  return next.length === 0 ? request : { ...request, then: next };
+  return followUps.length === 0 ? request : { ...request, then: followUps };
 }
 
-/** `Runs` asks the engine itself. Without a place, virtual machines are those of this computer. */
-function readPlace(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
+/**
+ * Normalises the engine target (`on`) and `vm`. Without a target, virtual machines run on this computer. Whether the
+ * engine exists is checked later, by `Runs`.
+ */
+function readEngineTarget(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 'vm'> {
   if (!vm) return on === undefined ? {} : { on };
   if (on === undefined || on === 'vm') return { on: 'vm' };
   if (offersBothKinds(on)) return { on, vm };
@@ -74,7 +77,7 @@ function readPlace(on: string | undefined, vm = false): Pick<LabRequest, 'on' | 
   });
 }
 
-function wrongType(issue: v.BaseIssue<unknown>): LabError {
+function toTypeError(issue: v.BaseIssue<unknown>): LabError {
   const field = v.getDotPath(issue) ?? 'request';
   if (issue.type !== 'strict_object' || issue.expected !== 'never')
     return new LabError('input/invalid', `\`${field}\` has the wrong type: ${issue.message}`, { field });
@@ -82,11 +85,14 @@ function wrongType(issue: v.BaseIssue<unknown>): LabError {
   return new LabError('input/unknown', `There is no option \`${field}\`.`, { field, fix });
 }
 
-/** Also finds it in capitals, and as Asian keyboards type it. */
-const recipeNamed = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
+/** Looks up a recipe by name, ignoring case and Unicode width (full-width letters from East Asian keyboards). */
+const lookUpRecipe = (name: string, recipes: RequestContext['recipes']): RecipeRules | undefined =>
   recipes.get(name.normalize('NFKC').toLowerCase());
 
-/** The recipe that the input of a deploy names. @throws LabError 'input/*' */
+/**
+ * Returns the recipe that a deploy request names, in the requested version if there is one.
+ * @throws LabError 'input/*'
+ */
 export function recipeFor(
   { recipe, recipeVersion }: Pick<RequestInput, 'recipe' | 'recipeVersion'>,
   context: Pick<RequestContext, 'recipes'>,
@@ -101,12 +107,12 @@ export function recipeFor(
 }
 
 /**
- * Whether a recipe is named by its folder. Not by `//host/share`: Windows would log in there because a file or a link
- * says so.
+ * Whether a recipe name is the path of a folder. UNC paths (`//host/share`) do not count, because a file or link could
+ * otherwise make Windows log in to that host.
  */
 export const isRecipePath = (name: string): boolean => /^(\.\.?([/\\]|$)|\/(?![/\\])|[a-z]:[/\\])/i.test(name);
 
-function recipeInFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
+function loadRecipeFromFolder(path: string, { folders, base }: RequestContext['recipes']): RecipeRules {
   if (folders !== undefined && (base !== undefined || isAbsolute(path)))
     return folders.inFolder(resolve(base ?? '', path));
   throw new LabError('input/unknown', `It is not known in which folder "${shorten(path)}" begins.`, {
@@ -116,30 +122,32 @@ function recipeInFolder(path: string, { folders, base }: RequestContext['recipes
 }
 
 /**
- * @param name or a path
- * @throws LabError 'input/unknown' with the most similar name, 'input/invalid' with the mistakes of a folder
+ * Returns the recipe with this name.
+ * @param name the name of a recipe, or the path of its folder
+ * @throws LabError 'input/unknown' with the most similar name; 'input/invalid' with the validation errors of a folder
  */
 export function findRecipe(name: string, { recipes }: Pick<RequestContext, 'recipes'>): RecipeRules {
-  if (isRecipePath(name)) return recipeInFolder(name, recipes);
-  const recipe = recipeNamed(name, recipes);
+  if (isRecipePath(name)) return loadRecipeFromFolder(name, recipes);
+  const recipe = lookUpRecipe(name, recipes);
   if (recipe !== undefined) return recipe;
   if ([...recipes.keys()].includes(name))
     throw new LabError('input/invalid', `Quorate's copy of the recipe "${name}" cannot be read.`, {
       field: 'recipe',
       fix: 'Add its folder again.',
     });
-  const near = didYouMean(name, [...recipes.keys()]);
-  const all = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
+  const suggestion = didYouMean(name, [...recipes.keys()]);
+  const available = `Available recipes: ${[...recipes.keys()].join(', ')}.`;
   throw new LabError('input/unknown', `There is no recipe "${shorten(name)}".`, {
     field: 'recipe',
-    fix: near === null ? all : `Did you mean ${near}? ${all}`,
+    fix: suggestion === null ? available : `Did you mean ${suggestion}? ${available}`,
   });
 }
 
 function readName(name: string, taken: readonly string[]): string {
   const refuse = (why: string) => {
-    const better = suggestName(name);
-    const fix = better === null ? {} : suggesting(taken.includes(better) ? nextFree(better, taken) : better);
+    const suggestion = suggestName(name);
+    const fix =
+      suggestion === null ? {} : suggesting(taken.includes(suggestion) ? nextFree(suggestion, taken) : suggestion);
     return new LabError('input/invalid', `"${shorten(name)}" is not a valid lab name: ${why}.`, {
       field: 'name',
       ...fix,

@@ -4,13 +4,13 @@ import { memoryLimits, type Parameter, type RequestInput, type Setting } from '.
 import { writeYaml } from '../../lib/files/write-yaml.ts';
 import { growthBy, type PresentLab } from './lab-changes.ts';
 
-/** The lab file of a lab, without the values that are defaults. */
+/** Builds the lab file that would recreate a lab, omitting values that equal their defaults. */
 export function labFileOf({ request, members, actions }: PresentLab, info: RecipeInfo): RequestInput {
   const { recipe, name, memoryMiB, on, vm } = request;
-  const settings = ownValues(request.settings, info.parameters);
-  const then = actions.map(({ with: all, ...action }) => {
-    const own = ownValues(all, actionsToFollow(info).find(({ id }) => id === action.do)?.parameters ?? []);
-    return own === null ? action : { ...action, with: own };
+  const settings = omitDefaults(request.settings, info.parameters);
+  const then = actions.map(({ with: values, ...action }) => {
+    const nonDefault = omitDefaults(values, actionsToFollow(info).find(({ id }) => id === action.do)?.parameters ?? []);
+    return nonDefault === null ? action : { ...action, with: nonDefault };
   });
   return {
     recipe,
@@ -24,12 +24,12 @@ export function labFileOf({ request, members, actions }: PresentLab, info: Recip
   };
 }
 
-/** As YAML that reads back the same. */
+/** Formats a lab file as YAML that parses back to the same values. */
 export const labFileText = (file: RequestInput): string => writeYaml(file);
 
-function ownValues(all: Readonly<Record<string, Setting>>, parameters: readonly Parameter[]) {
-  const own = Object.entries(all).filter(
+function omitDefaults(values: Readonly<Record<string, Setting>>, parameters: readonly Parameter[]) {
+  const nonDefault = Object.entries(values).filter(
     ([key, value]) => parameters.find((one) => one.key === key)?.default !== value,
   );
-  return own.length === 0 ? null : Object.fromEntries(own);
+  return nonDefault.length === 0 ? null : Object.fromEntries(nonDefault);
 }

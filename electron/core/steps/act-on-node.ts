@@ -4,11 +4,14 @@ import { begin, end, type StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
 import type { StartFile, StepOf } from './step.ts';
 
-/** Runs a step of the kind `node`. @throws LabError */
+/**
+ * Runs a step of the kind `node`, which applies an action such as start, kill or pause to one node.
+ * @throws LabError
+ */
 export async function runNodeStep(step: StepOf<'node'>, record: StepRecord, execution: Execution): Promise<void> {
   const { engine, lab } = execution;
   const { node, action, file } = step;
-  if (file !== undefined) record.note = await writeFirst(file, node, execution);
+  if (file !== undefined) record.note = await writeFileBeforeAction(file, node, execution);
   record.commands.forEach(begin);
   execution.changed();
   try {
@@ -25,23 +28,30 @@ export async function runNodeStep(step: StepOf<'node'>, record: StepRecord, exec
   if (action === 'start' || action === 'resume') execution.running.add(node);
 }
 
-/** @returns whether there was anything to undo @throws LabError */
+/** Undoes a step of the kind `node`. @returns whether there was anything to undo @throws LabError */
 export async function undoNodeStep({ node, undo }: StepOf<'node'>, { engine, lab }: Execution): Promise<boolean> {
   if (undo === undefined) return false;
   const found = await engine.list(lab);
-  // Clients would reach it in its old role.
+  // Do not reconnect a running node, since clients would reach it in its old role.
   if (undo === 'reconnect' && found.nodes.some((one) => one.node === node && one.state === 'running')) return false;
   await actOnNode({ engine, labs: { find: () => Promise.resolve(found) } }, lab, node, undo);
   return true;
 }
 
-/** @returns what was done, in words */
-async function writeFirst({ path, mode, edit }: StartFile, node: string, execution: Execution): Promise<string> {
+/**
+ * Edits a file in the node before the action. A failure does not stop the step.
+ * @returns a note for the step, which says whether the file was written
+ */
+async function writeFileBeforeAction(
+  { path, mode, edit }: StartFile,
+  node: string,
+  execution: Execution,
+): Promise<string> {
   const { engine } = execution;
   const id = idOf(execution, node);
   try {
-    const old = await engine.copyFrom(id, path);
-    await engine.copyInto(id, [{ path, mode, content: edit(new TextDecoder().decode(old ?? undefined)) }]);
+    const oldContent = await engine.copyFrom(id, path);
+    await engine.copyInto(id, [{ path, mode, content: edit(new TextDecoder().decode(oldContent ?? undefined)) }]);
     return `Wrote ${path} first.`;
   } catch (error) {
     if (!(error instanceof LabError) || error.code === 'cancelled') throw error;

@@ -1,8 +1,8 @@
 /**
- * Runs several commands on one node in a single exec, because an exec costs far more time than most commands. The
- * script never changes: the commands are its arguments, each preceded by its number of words, so the shell never
- * interprets a word. A `<` after the number passes the exec's input to that command. The script prints a marker before
- * and after each command, stops at the first one that fails and returns its exit code.
+ * A shell script that runs a chain (several commands on one node) in a single exec, because an exec takes far longer
+ * than most commands. The script is constant: the commands are its arguments, each preceded by its argument count, so
+ * the shell never interprets any of them. A `<` after the count passes the exec's stdin to that command. The script
+ * prints a marker before and after each command, stops at the first one that fails, and returns its exit code.
  */
 const script = `i=0
 while [ $# -gt 0 ]; do
@@ -16,45 +16,49 @@ while [ $# -gt 0 ]; do
 done`;
 
 /**
- * The argv that runs these commands one after the other.
- * @param reads index of the command that reads the exec's input; the others read nothing
+ * Builds the argv that runs these commands one after the other in a single exec.
+ * @param stdinIndex the index of the command that reads the exec's stdin; the others read `/dev/null`
  */
-export function chainCommand(commands: readonly (readonly string[])[], reads?: number): readonly string[] {
-  const counted = commands.flatMap((words, index) => [`${words.length}${index === reads ? '<' : ''}`, ...words]);
+export function chainCommand(commands: readonly (readonly string[])[], stdinIndex?: number): readonly string[] {
+  const counted = commands.flatMap((argv, index) => [`${argv.length}${index === stdinIndex ? '<' : ''}`, ...argv]);
   return ['sh', '-c', script, 'chain', ...counted];
 }
 
+/** Receives the start, output and exit code of each command of a chain, identified by its index. */
 export interface ChainListener {
   readonly begin: (index: number) => void;
   readonly output: (index: number, text: string) => void;
   readonly end: (index: number, exitCode: number) => void;
 }
 
-/** Parses the output of {@link chainCommand}. A piece of output can end anywhere, even within a marker. */
+/**
+ * Splits the streamed output of {@link buildChainArgv} into the output of each command. A chunk can end anywhere, even
+ * within a marker.
+ */
 export class ChainOutput {
-  #held = '';
+  #buffer = '';
   #index = -1;
 
   constructor(private readonly listener: ChainListener) {}
 
   feed(text: string): void {
-    this.#held += text;
-    for (let mark = /\u001e(\d+)(?: (\d+))?\u001e/.exec(this.#held); mark !== null;) {
-      this.#print(this.#held.slice(0, mark.index));
-      this.#held = this.#held.slice(mark.index + mark[0].length);
+    this.#buffer += text;
+    for (let mark = /\u001e(\d+)(?: (\d+))?\u001e/.exec(this.#buffer); mark !== null;) {
+      this.#emitOutput(this.#buffer.slice(0, mark.index));
+      this.#buffer = this.#buffer.slice(mark.index + mark[0].length);
       this.#index = Number(mark[1]);
       if (mark[2] === undefined) this.listener.begin(this.#index);
       else this.listener.end(this.#index, Number(mark[2]));
-      mark = /\u001e(\d+)(?: (\d+))?\u001e/.exec(this.#held);
+      mark = /\u001e(\d+)(?: (\d+))?\u001e/.exec(this.#buffer);
     }
-    // Keep back what could be the start of a marker.
-    const open = this.#held.lastIndexOf('\u001e');
-    const ready = open === -1 ? this.#held.length : open;
-    this.#print(this.#held.slice(0, ready));
-    this.#held = this.#held.slice(ready);
+    // Hold back what could be the start of a marker.
+    const markerStart = this.#buffer.lastIndexOf('\u001e');
+    const readyLength = markerStart === -1 ? this.#buffer.length : markerStart;
+    this.#emitOutput(this.#buffer.slice(0, readyLength));
+    this.#buffer = this.#buffer.slice(readyLength);
   }
 
-  #print(text: string): void {
+  #emitOutput(text: string): void {
     if (text !== '' && this.#index >= 0) this.listener.output(this.#index, text);
   }
 }

@@ -5,18 +5,21 @@ import type { CommandRecord } from './execution-record.ts';
 import type { NodeCommand, StepOf } from './step.ts';
 
 /**
- * Whether the program itself refused. It did not if it never ran (126 and 127) or was killed together with its node
- * (128 + SIGKILL).
+ * Whether an exit code means that the program itself reported a failure. That is not so if it never ran (126 and 127)
+ * or was killed together with its node (128 + SIGKILL).
  */
 export const isRefusal = (exitCode: number): boolean => ![0, 126, 127, killedCode].includes(exitCode);
 
-/** A killed command prints nothing, and its exit code alone would look like an error of the command itself. */
-const endedWith = (exitCode: number) =>
+/**
+ * Describes how a command exited. A kill is named explicitly, because a killed command prints nothing, and its exit
+ * code alone would look like an error of the command itself.
+ */
+const describeExit = (exitCode: number) =>
   exitCode === killedCode
     ? `was killed (exit code ${killedCode}). Its node may have stopped`
     : `ended with exit code ${exitCode}`;
 
-/** The error for a command that has failed or timed out, with its output as detail. */
+/** Builds the error for a command that failed or timed out, with its output as the detail. */
 export function commandFailure(
   step: Pick<StepOf<'commands'>, 'timeout' | 'explain' | 'isCheck'>,
   nodeCommand: NodeCommand,
@@ -26,17 +29,21 @@ export function commandFailure(
   const detail = command.output;
   const explained = step.explain?.(detail, nodeCommand, result.timedOut) ?? null;
   const options = { detail, ...(explained?.fix === undefined ? {} : { fix: explained.fix }) };
-  const typed = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
-  if (result.outOfMemory) return outOfMemoryError(`\`${typed}\``, { node: command.on }, result.exitCode, detail);
+  const displayLine = nodeCommand.stdin === undefined ? command.line : command.line.split(' <<')[0];
+  if (result.outOfMemory) return outOfMemoryError(`\`${displayLine}\``, { node: command.on }, result.exitCode, detail);
   if (result.timedOut) {
     const seconds = Math.round(step.timeout / 1000);
-    const plain = `\`${typed}\` on ${command.on} did not finish within ${seconds} s.`;
-    return new LabError('command/timeout', explained?.message ?? plain, options);
+    const defaultMessage = `\`${displayLine}\` on ${command.on} did not finish within ${seconds} s.`;
+    return new LabError('command/timeout', explained?.message ?? defaultMessage, options);
   }
   command.exitCode ??= result.exitCode;
-  const plain =
+  const defaultMessage =
     nodeCommand.refused === true && command.exitCode === 0
-      ? `\`${typed}\` on ${command.on} was expected to fail, but it succeeded.`
-      : `\`${typed}\` on ${command.on} ${endedWith(command.exitCode)}.`;
-  return new LabError(step.isCheck === true ? 'input/invalid' : 'command/failed', explained?.message ?? plain, options);
+      ? `\`${displayLine}\` on ${command.on} was expected to fail, but it succeeded.`
+      : `\`${displayLine}\` on ${command.on} ${describeExit(command.exitCode)}.`;
+  return new LabError(
+    step.isCheck === true ? 'input/invalid' : 'command/failed',
+    explained?.message ?? defaultMessage,
+    options,
+  );
 }

@@ -2,7 +2,10 @@ import type { ExecOptions } from '../../engines/node-access.ts';
 import { ended } from './here-document.ts';
 import { known, type NodeCommand } from './step.ts';
 
-/** The input and the variables of a command, for `engine.exec`. */
+/**
+ * Resolves the stdin and environment variables of a command for `engine.exec`, substituting the values captured from
+ * earlier commands.
+ */
 export function inputOf(
   { stdin, input, environment }: Pick<NodeCommand, 'stdin' | 'input' | 'environment'>,
   captured: ReadonlyMap<string, string> = new Map(),

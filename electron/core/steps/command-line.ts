@@ -2,21 +2,30 @@ import { shellLine } from '../../../shared/text/shell-line.ts';
 import { hereDocument } from './here-document.ts';
 import type { NodeCommand, Word } from './step.ts';
 
-/** The command as typed in the node, with its here-document. A captured word is `$NAME` until its value is known. */
+/**
+ * Formats a command as a user would type it in the node, including its here-document. An argument that refers to
+ * captured output appears as `$NAME` until its value is known.
+ */
 export function commandLine(command: NodeCommand, captured?: ReadonlyMap<string, string>): string {
   const { open, body } = commandParts(command, captured);
   return body === null ? open : `${open}\n${body}`;
 }
 
-/** The same in two parts: the line itself, which ends in `<<EOF` if the command reads input, and the lines after it. */
+/**
+ * Formats a command in two parts: `open` is the command line, which ends in `<<EOF` if the command reads stdin, and
+ * `body` is the here-document after it, or null.
+ */
 export function commandParts(
   command: NodeCommand,
   captured?: ReadonlyMap<string, string>,
 ): { readonly open: string; readonly body: string | null } {
-  const typed = (word: Word) => (typeof word === 'string' ? shellLine([word]) : capturedWord(word, captured));
-  const variables = Object.entries(command.environment ?? {}).map(([name, word]) => `${name}=${typed(word)}`);
+  const formatArgument = (word: Word) =>
+    typeof word === 'string' ? shellLine([word]) : formatCapturedArgument(word, captured);
+  const variables = Object.entries(command.environment ?? {}).map(([name, word]) => `${name}=${formatArgument(word)}`);
   // With `env`, the same line also works after `docker exec NODE`.
-  const line = [...(variables.length === 0 ? [] : ['env']), ...variables, ...command.words.map(typed)].join(' ');
+  const line = [...(variables.length === 0 ? [] : ['env']), ...variables, ...command.words.map(formatArgument)].join(
+    ' ',
+  );
   if (command.input !== undefined) return { open: `${line} < ${shellLine([command.input.name])}`, body: null };
   if (command.stdin === undefined) return { open: line, body: null };
   const pieces = command.stdin.map((word) =>
@@ -26,12 +35,15 @@ export function commandParts(
   return { open: `${line} ${open}`, body };
 }
 
-function capturedWord(word: Exclude<Word, string>, captured: ReadonlyMap<string, string> | undefined): string {
+function formatCapturedArgument(
+  word: Exclude<Word, string>,
+  captured: ReadonlyMap<string, string> | undefined,
+): string {
   const value = captured?.get(word.captured);
   return value === undefined ? `"$${variableName(word.captured)}"` : shellLine([value]);
 }
 
-/** The shell variable for a captured value, e.g. `token_node_2` for `token:node-2`. */
+/** Returns the name of the shell variable for a captured value, e.g. `token_node_2` for `token:node-2`. */
 export function variableName(captured: string): string {
   return captured.replaceAll(/[^A-Za-z0-9_]/g, '_').replace(/^(?=\d)/, '_');
 }

@@ -10,9 +10,9 @@ import type { Step } from './step.ts';
 import { succeeds, undoStep } from './undo-step.ts';
 
 /**
- * Runs all steps of a record that are not done yet, one after the other unless a step says otherwise. Returns when all
- * are done. If a step fails, the record keeps its error and the later steps do not start. Containers and networks from
- * an earlier attempt are found by their labels and not created again.
+ * Executes all steps of a run's record that are not done yet, in order, unless a step asks to run in parallel with the
+ * previous one. If a step fails, the record stores its error and the later steps do not start. Containers and networks
+ * from an earlier attempt are found by their labels, and are not created again.
  * @throws LabError of the failed step, or 'cancelled'
  */
 export async function execute(
@@ -22,38 +22,41 @@ export async function execute(
     readonly signal: AbortSignal;
     readonly changed: () => void;
     readonly onStep?: (step: StepRecord) => void;
-    /** What the engine has of this lab, if the caller already knows. */
+    /** The lab's nodes and networks in the engine, if the caller has already listed them. */
     readonly found?: Found;
-    /** Index of the first step to run. Earlier ones stay as they are, also if they have failed. */
+    /** The index of the first step to run. Earlier steps are left as they are, even if they have failed. */
     readonly from?: number;
   },
 ): Promise<void> {
   const cancellable = await openExecution(record, deps, options);
   let execution = cancellable;
-  const open = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
-  for (let next = open.shift(); next !== undefined; next = open.shift()) {
+  const pending = record.steps.slice(options.from).filter(({ state }) => state !== 'done' && state !== 'skipped');
+  for (let next = pending.shift(); next !== undefined; next = pending.shift()) {
+    // From a step with `mustFinish` until the next wait, ignore cancellation, so that the change is not left half done.
     if (next.step.kind === 'wait') execution = cancellable;
     else if (next.step.kind === 'commands' && next.step.noWayBack?.mustFinish === true && !execution.signal.aborted)
       execution = { ...cancellable, signal: new AbortController().signal };
-    const [after] = open;
-    if (next.step.kind === 'nodes' && after?.step.kind === 'commands' && after.step.asNodesStart === true) {
-      open.shift();
-      await runAsNodesStart(next, [after, ...takeBeside(open)], execution, options.onStep);
+    const [following] = pending;
+    if (next.step.kind === 'nodes' && following?.step.kind === 'commands' && following.step.asNodesStart === true) {
+      pending.shift();
+      await runAsNodesStart(next, [following, ...takeParallelSteps(pending)], execution, options.onStep);
       continue;
     }
-    await allEnded([next, ...takeBeside(open)].map((step) => runOne(step, execution, options.onStep)));
+    await allEnded(
+      [next, ...takeParallelSteps(pending)].map((step) => runAndRecordStep(step, execution, options.onStep)),
+    );
   }
 }
 
-/** Removes and returns the steps at the front that run beside the one before. */
-function takeBeside(open: StepRecord[]): readonly StepRecord[] {
-  const others = open.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
-  return open.splice(0, others === -1 ? open.length : others);
+/** Removes and returns the leading steps that are marked `beside`, i.e. that run in parallel with the previous step. */
+function takeParallelSteps(pending: StepRecord[]): readonly StepRecord[] {
+  const firstSequential = pending.findIndex(({ step }) => !(step.kind === 'commands' && step.beside === true));
+  return pending.splice(0, firstSequential === -1 ? pending.length : firstSequential);
 }
 
 /**
- * Runs these steps in parallel: the commands start as soon as the first node runs. Returns or throws when all have
- * ended.
+ * Runs a `nodes` step and `commands` steps in parallel: the commands start as soon as the first node is running.
+ * Returns or throws only when all steps have ended.
  */
 async function runAsNodesStart(
   nodes: StepRecord,
@@ -64,9 +67,11 @@ async function runAsNodesStart(
   const names = nodes.step.kind === 'nodes' ? nodes.step.nodes.map(({ node }) => node) : [];
   for (const name of names) execution.starting.set(name, deferred());
   const starts = [...execution.starting.values()];
-  const starting = runOne(nodes, execution, onStep).finally(() => starts.forEach((start) => start.resolve(false)));
+  const starting = runAndRecordStep(nodes, execution, onStep).finally(() =>
+    starts.forEach((start) => start.resolve(false)),
+  );
   const running = Promise.any(starts.map(({ promise }) => promise.then(throwUnlessStarted))).then(
-    () => allEnded(commands.map((step) => runOne(step, execution, onStep))),
+    () => allEnded(commands.map((step) => runAndRecordStep(step, execution, onStep))),
     () => undefined,
   );
   try {
@@ -80,7 +85,7 @@ function throwUnlessStarted(isStarted: boolean): void {
   if (!isStarted) throw new LabError('node/not-running', 'The node was not started.');
 }
 
-async function runOne(
+async function runAndRecordStep(
   step: StepRecord,
   execution: Execution,
   onStep: ((step: StepRecord) => void) | undefined,
@@ -106,31 +111,32 @@ async function runOne(
 }
 
 /**
- * Undoes the steps of this record, newest first, as far as there is a way back. A failure does not stop it.
- * @param which `at once`: only the steps with `undoAtOnce`
- * @param from index of the first step to undo
+ * Undoes the steps of a record, newest first, and stops at a step that is irreversible (`noWayBack`). A failed undo
+ * does not stop it.
+ * @param scope `at once` undoes only the steps whose undo is immediate (`undoAtOnce`, or a `node` step with an `undo`)
+ * @param from the index of the earliest step to undo
  * @returns the steps that could not be undone, with the reason
  */
 export async function undoExecution(
   record: ExecutionRecord,
   deps: ExecutionDeps,
   changed: () => void,
-  which: 'all' | 'at once' = 'all',
+  scope: 'all' | 'at once' = 'all',
   from = 0,
 ): Promise<readonly { readonly step: string; readonly why: string }[]> {
-  const begun = record.steps
+  const started = record.steps
     .slice(from)
     .filter(({ state, made, isFinal }) => !isFinal && (state !== 'todo' || made.length > 0));
-  const isDue = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : which === 'all');
-  if (which === 'at once' && !begun.some(isDue)) return [];
+  const needsUndo = ({ step, isUndone }: StepRecord) => (undoesAtOnce(step) ? !isUndone : scope === 'all');
+  if (scope === 'at once' && !started.some(needsUndo)) return [];
   const execution = await openExecution(record, deps, { signal: new AbortController().signal, changed });
   const failures: { step: string; why: string }[] = [];
-  for (const step of begun.toReversed()) {
+  for (const step of started.toReversed()) {
     const noWayBack = step.step.kind === 'commands' ? step.step.noWayBack : undefined;
     const isReconnect = step.step.kind === 'node' && step.step.action === 'reconnect';
     if ((noWayBack !== undefined || isReconnect) && step.state === 'done') break;
     try {
-      if (isDue(step) && (await undoStep(step, execution))) {
+      if (needsUndo(step) && (await undoStep(step, execution))) {
         step.isUndone = true;
         // A failed step stays marked as failed, so that users can see what went wrong.
         if (step.state !== 'failed') step.state = 'undone';
@@ -158,7 +164,7 @@ async function openExecution(
       detail: found.missing.join('\n'),
     });
   }
-  // The calls for all nodes listen to it, and Node warns about more than ten.
+  // The calls for all nodes listen to this signal, and Node.js warns about more than ten listeners.
   setMaxListeners(Infinity, options.signal);
   return {
     ...deps,

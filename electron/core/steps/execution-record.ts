@@ -6,12 +6,12 @@ import { abridged, ledger, type LedgerCommand } from './ledger.ts';
 import { Secrets } from './secrets.ts';
 import type { Step } from './step.ts';
 
-/** Characters kept of a command's output, from its end. */
-const outputLimit = 16 * 1024;
+/** How much of a command's output is retained, counted from its end. */
+const maxOutputChars = 16 * 1024;
 
 /**
- * The state of one command, with its secrets. It leaves the backend only through {@link ExecutionRecord.views}, or when
- * the user reveals it.
+ * The state of one command, with its secrets unmasked. It leaves the backend only through
+ * {@link ExecutionRecord.views}, which masks them, or when the user reveals it.
  */
 export interface CommandRecord {
   on: string;
@@ -21,7 +21,10 @@ export interface CommandRecord {
   endedAt: Millis | null;
   exitCode: number | null;
   output: string;
-  /** It prints a secret: its output is hidden until it ends, because only then can the secret be masked. */
+  /**
+   * Whether the command prints a secret. If so, its output is hidden until it exits, because only then can the secret
+   * be masked.
+   */
   readonly printsSecret: boolean;
 }
 
@@ -34,15 +37,18 @@ export interface StepRecord {
   commands: CommandRecord[];
   note: string;
   error: WireError | null;
-  /** Names of containers or networks that this step asked the engine to create. Undo removes them. */
+  /** The names of the containers or networks that this step asked the engine to create. An undo removes them. */
   made: string[];
-  /** Its undo has run. A step that has failed keeps its state then. */
+  /** Whether the step's undo has run. This is separate from `state`, because a failed step stays marked as failed. */
   isUndone: boolean;
-  /** It belongs to an earlier plan of the run, and is never undone. */
+  /** Set if the step belongs to an earlier plan of the run. Such a step is never undone. */
   isFinal?: true;
 }
 
-/** The steps of one run, finished and planned. */
+/**
+ * The state of all steps of one run, finished and planned, with their commands and output. The executor updates it, and
+ * `views` presents it with secrets masked.
+ */
 export class ExecutionRecord {
   readonly secrets = new Secrets();
   /** Captured output, by the name of the capture. */
@@ -54,34 +60,43 @@ export class ExecutionRecord {
     private readonly lines: EngineLines,
     readonly lab: string,
   ) {
-    this.#steps = steps.map((step) => this.#fresh(step));
+    this.#steps = steps.map((step) => this.#createStepRecord(step));
   }
 
   get steps(): readonly StepRecord[] {
     return this.#steps;
   }
 
-  /** Replaces the steps that are not finished by a new plan. */
+  /**
+   * Replaces the unfinished steps with those of a new plan. What a step has already created stays recorded under its
+   * id.
+   */
   replan(steps: readonly Step[]): void {
     const ids = new Set(steps.map((step) => step.id));
     const finished = this.#steps.filter(
       ({ state, step, made }) => (state === 'done' || state === 'skipped' || made.length > 0) && !ids.has(step.id),
     );
     const made = new Map(this.#steps.map((record) => [record.step.id, record.made]));
-    this.#steps = [...finished, ...steps.map((step) => ({ ...this.#fresh(step), made: made.get(step.id) ?? [] }))];
+    this.#steps = [
+      ...finished,
+      ...steps.map((step) => ({ ...this.#createStepRecord(step), made: made.get(step.id) ?? [] })),
+    ];
   }
 
-  /** Adds a plan at the end. Its steps replace those with the same id from an earlier attempt. */
+  /** Appends steps. They replace any steps with the same ids from an earlier attempt. */
   append(steps: readonly Step[]): void {
     const ids = new Set(steps.map((step) => step.id));
-    this.#steps = [...this.#steps.filter(({ step }) => !ids.has(step.id)), ...steps.map((step) => this.#fresh(step))];
+    this.#steps = [
+      ...this.#steps.filter(({ step }) => !ids.has(step.id)),
+      ...steps.map((step) => this.#createStepRecord(step)),
+    ];
   }
 
   views(): readonly StepView[] {
     return this.#steps.map((record) => ({
       id: record.step.id,
       title: record.step.title,
-      on: place(record.commands),
+      on: getCommonTarget(record.commands),
       state: record.state,
       startedAt: record.startedAt,
       endedAt: record.endedAt,
@@ -93,15 +108,15 @@ export class ExecutionRecord {
   }
 
   maskError(error: WireError): WireError {
-    const { detail, message, ...rest } = error;
+    const { detail, message, ...otherFields } = error;
     return {
-      ...rest,
+      ...otherFields,
       message: this.secrets.mask(message),
       ...(detail === undefined ? {} : { detail: this.secrets.mask(detail) }),
     };
   }
 
-  #fresh(step: Step): StepRecord {
+  #createStepRecord(step: Step): StepRecord {
     const printsSecret =
       step.kind === 'commands' ? step.chains.flat().map(({ capture }) => capture?.secret === true) : [];
     const commands = ledger(abridged(step), this.lines, this.lab).map((command, index) =>
@@ -130,7 +145,7 @@ export class ExecutionRecord {
   }
 }
 
-/** The record of a command that has not started. */
+/** Creates the record of a command that has not started. */
 export function freshCommand({ on, line }: LedgerCommand, printsSecret: boolean): CommandRecord {
   return { on, line, state: 'todo', startedAt: null, endedAt: null, exitCode: null, output: '', printsSecret };
 }
@@ -142,27 +157,28 @@ export function begin(record: { state: StepState; startedAt: Millis | null; ende
   record.endedAt = null;
 }
 
-/** Marks a step or command as ended. @param thrown the error that ended it */
+/** Marks a step or command as done, failed or cancelled. @param thrown the error that ended it, if any */
 export function end(record: { state: StepState; endedAt: Millis | null }, thrown?: unknown): void {
   record.endedAt = Date.now();
   if (thrown === undefined) record.state = 'done';
   else record.state = toWireError(thrown).code === 'cancelled' ? 'cancelled' : 'failed';
 }
 
-/** Adds to a command's output, and drops the oldest text above the limit. */
+/** Appends to a command's output, and drops the oldest text beyond `maxOutputChars`. */
 export function addOutput(command: CommandRecord, text: string): void {
-  command.output = (command.output + text).slice(-outputLimit);
+  command.output = (command.output + text).slice(-maxOutputChars);
 }
 
-/** A finished wait or procedure describes its result in its note. */
+/** Whether the step's note is its result, as it is for a finished procedure, or a finished wait with `tells`. */
 function hasResult({ step, state, note }: StepRecord): boolean {
-  const tells = step.kind === 'procedure' || (step.kind === 'wait' && step.tells !== undefined);
-  return tells && state === 'done' && note !== '';
+  const reportsResult = step.kind === 'procedure' || (step.kind === 'wait' && step.tells !== undefined);
+  return reportsResult && state === 'done' && note !== '';
 }
 
-function place(commands: readonly CommandRecord[]): string {
-  const places = new Set(commands.map(({ on }) => on));
-  const [only] = places;
+/** Returns where the commands run if they all have the same target (a node, or `engine`), otherwise `all`. */
+function getCommonTarget(commands: readonly CommandRecord[]): string {
+  const targets = new Set(commands.map(({ on }) => on));
+  const [only] = targets;
   if (only === undefined) return 'all';
-  return places.size === 1 ? only : 'all';
+  return targets.size === 1 ? only : 'all';
 }

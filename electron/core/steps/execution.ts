@@ -4,7 +4,7 @@ import type { Deferred } from '../../lib/deferred.ts';
 import type { Engine } from '../../engines/engine.ts';
 import type { ExecutionRecord } from './execution-record.ts';
 
-/** The parts of the backend that an execution uses. */
+/** The backend services needed to execute steps. */
 export interface ExecutionDeps {
   readonly engine: Engine;
   readonly images: {
@@ -14,32 +14,35 @@ export interface ExecutionDeps {
     waitFor(
       lab: string,
       unmet: (view: LabView) => string | null,
-      options: { timeout: number; signal: AbortSignal; onUnmet?: (words: string) => void },
+      options: { timeout: number; signal: AbortSignal; onUnmet?: (reason: string) => void },
     ): Promise<void>;
   };
 }
 
-/** A running execution. */
+/**
+ * The context that is passed to every step while a run's steps are executed. It tracks the lab's nodes and networks as
+ * the steps change them.
+ */
 export interface Execution extends ExecutionDeps {
   readonly lab: string;
   readonly record: ExecutionRecord;
   readonly signal: AbortSignal;
-  /** Called after each change of the record. */
+  /** Called after each change to the record. */
   readonly changed: () => void;
-  /** Engine ids by short node name, including nodes created by this execution. */
+  /** The engine's ids of the nodes, by short node name, including nodes created by this execution. */
   readonly ids: Map<string, string>;
-  /** Full names of the existing networks. */
+  /** The full names of the existing networks. */
   readonly networks: Set<string>;
-  /** Short names of running nodes. */
+  /** The short names of the running nodes. */
   readonly running: Set<string>;
   /**
-   * Nodes that a step is starting while the next step already runs, by short name. Resolves to whether the node was
-   * started.
+   * The nodes that one step is starting while the next step is already running, by short name. Each resolves to whether
+   * the node was started.
    */
   readonly starting: Map<string, Deferred<boolean>>;
 }
 
-/** The engine's id of a node. @throws LabError 'node/not-running' if there is no such container */
+/** Returns the engine's id of a node. @throws LabError 'node/not-running' if there is no such container */
 export function idOf(execution: Execution, node: string): string {
   const id = execution.ids.get(node);
   if (id === undefined) throw new LabError('node/not-running', `${node} does not exist.`);

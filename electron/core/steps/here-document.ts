@@ -1,29 +1,29 @@
-/** Part of a command's input: literal text, or the name of the shell variable that contains it. */
+/** A part of a command's stdin: literal text, or the name of the shell variable that contains it. */
 export type Piece = string | { readonly variable: string };
 
 /**
- * A POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the command's
- * line; `body` is the lines after it, including the delimiter. Only our variables are expanded: if there are any, `$`,
- * backquotes and backslashes in the text are escaped; if there are none, the delimiter is quoted where necessary
- * (POSIX.1-2017, XCU 2.7.4).
+ * Builds a POSIX here-document that passes exactly this text to a command. `open` (`<<EOF`) goes at the end of the
+ * command's line; `body` is the lines after it, including the delimiter. Only the given variables are expanded: if
+ * there are any, `$`, backquotes and backslashes in the text are escaped; if there are none, the delimiter is quoted
+ * where necessary (POSIX.1-2017, XCU 2.7.4).
  */
 export function hereDocument(pieces: readonly Piece[]): { readonly open: string; readonly body: string } {
-  const plain = pieces.map((piece) => (typeof piece === 'string' ? piece : '')).join('');
+  const literalText = pieces.map((piece) => (typeof piece === 'string' ? piece : '')).join('');
   const expands = pieces.some((piece) => typeof piece !== 'string');
   let delimiter = 'EOF';
-  while (plain.split('\n').includes(delimiter)) delimiter += '_';
+  while (literalText.split('\n').includes(delimiter)) delimiter += '_';
   const text = pieces.map((piece) => {
     if (typeof piece !== 'string') return `\${${piece.variable}}`;
     return expands ? piece.replaceAll(/[\\$`]/g, String.raw`\$&`) : piece;
   });
-  const quoted = !expands && /[\\$`]/.test(plain);
+  const quoted = !expands && /[\\$`]/.test(literalText);
   return {
     open: quoted ? `<<'${delimiter}'` : `<<${delimiter}`,
     body: `${ended(text.join(''))}${delimiter}`,
   };
 }
 
-/** Adds a newline at the end if there is none, because a here-document always ends with one. */
+/** Appends a newline to non-empty text that lacks one, because a here-document always ends with a newline. */
 export function ended(text: string): string {
   return text === '' || text.endsWith('\n') ? text : `${text}\n`;
 }

@@ -5,17 +5,17 @@ import type { EngineLines } from '../../engines/traits.ts';
 import { commandLine } from './command-line.ts';
 import type { Step } from './step.ts';
 
-/** A planned command. */
+/** One entry of the ledger: a command that a step will run, as it is shown to the user. */
 export interface LedgerCommand {
-  /** `engine`, or the short name of the node it runs on. */
+  /** Where the command runs: `engine`, or the short name of a node. */
   readonly on: string;
-  /** As a user would type it there, with `$NAME` for captured words. */
+  /** The command as a user would type it there, with `$NAME` for values captured from earlier commands. */
   readonly line: string;
 }
 
 /**
- * The step for progress, errors and the history: with a placeholder for the label that has a whole file. Scripts have
- * the file.
+ * Returns the step as it is shown in progress, errors and the history: the label that holds a whole recipe file is
+ * replaced with a placeholder. Exported scripts use the unabridged step.
  */
 export function abridged(step: Step): Step {
   if (step.kind !== 'networks') return step;
@@ -27,16 +27,16 @@ export function abridged(step: Step): Step {
   return { ...step, networks };
 }
 
-/** The commands that a step will run, in the order of its plan. */
+/** Lists the commands that a step will run, in plan order. */
 export function ledger(step: Step, lines: EngineLines, lab: string): readonly LedgerCommand[] {
-  const engine = (typed: readonly string[]) => typed.map((line) => ({ on: 'engine', line }));
+  const onEngine = (commandLines: readonly string[]) => commandLines.map((line) => ({ on: 'engine', line }));
   switch (step.kind) {
     case 'image':
-      return engine([lines.findImage(step.tag, step.vm)]);
+      return onEngine([lines.findImage(step.tag, step.vm)]);
     case 'networks':
-      return engine(step.networks.map((network) => lines.createNetwork(network)));
+      return onEngine(step.networks.map((network) => lines.createNetwork(network)));
     case 'nodes':
-      return engine([
+      return onEngine([
         ...(step.replaces ?? []).map((node) => lines.removeNode(`${lab}-${node}`, false)),
         ...step.nodes.map((node) => lines.createNode(node).join(' && ')),
         ...step.nodes.flatMap(({ name }) => nodeLines(lines.actions, 'start', name)),
@@ -45,7 +45,7 @@ export function ledger(step: Step, lines: EngineLines, lab: string): readonly Le
       return step.chains.flat().map((command) => ({ on: command.node, line: commandLine(command) }));
     case 'copy':
       return step.to.flatMap((to) =>
-        engine(step.paths.map((path) => lines.copyFile(`${lab}-${step.from}`, `${lab}-${to}`, path))),
+        onEngine(step.paths.map((path) => lines.copyFile(`${lab}-${step.from}`, `${lab}-${to}`, path))),
       );
     case 'wait':
     case 'procedure':
@@ -53,15 +53,15 @@ export function ledger(step: Step, lines: EngineLines, lab: string): readonly Le
     case 'work':
       return step.lines;
     case 'node':
-      return engine(nodeLines(lines.actions, step.action, `${lab}-${step.node}`, step.addresses));
+      return onEngine(nodeLines(lines.actions, step.action, `${lab}-${step.node}`, step.addresses));
     case 'power-cut':
-      return engine(step.nodes.flatMap((node) => nodeLines(lines.actions, 'kill', `${lab}-${node}`)));
+      return onEngine(step.nodes.flatMap((node) => nodeLines(lines.actions, 'kill', `${lab}-${node}`)));
     case 'remove-nodes':
-      return engine(step.nodes.map((node) => lines.removeNode(`${lab}-${node}`, step.keepVolumes === true)));
+      return onEngine(step.nodes.map((node) => lines.removeNode(`${lab}-${node}`, step.keepVolumes === true)));
     case 'remove-networks':
-      return engine(step.networks.map((network) => lines.removeNetwork(network)));
+      return onEngine(step.networks.map((network) => lines.removeNetwork(network)));
     case 'remove-volumes':
-      return engine(step.volumes.map((volume) => lines.removeVolume(volume)));
+      return onEngine(step.volumes.map((volume) => lines.removeVolume(volume)));
     default:
       return assertNever(step);
   }

@@ -8,13 +8,13 @@ import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';
 
 /**
- * Creates networks one after the other. If two processes use the same lab name at the same time, the first network
- * decides which one gets it.
+ * Runs a step of the kind `networks`: creates the missing networks one after the other. If two processes deploy a lab
+ * of the same name at the same time, the one that creates the first network wins.
  */
 export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord, execution: Execution): Promise<void> {
   const owner = currentOwner();
   for (const [index, planned] of step.networks.entries()) {
-    // Not part of the plan, which can be exported as a script for others.
+    // The owner label is added here, not in the plan, because the plan can be exported as a script for other people.
     const network = { ...planned, labels: { ...planned.labels, [label.owner]: owner } };
     const command = record.commands[index];
     execution.signal.throwIfAborted();
@@ -29,7 +29,10 @@ export async function makeNetworks(step: StepOf<'networks'>, record: StepRecord,
   }
 }
 
-/** Says who owns the existing network of that name. */
+/**
+ * Rethrows a name conflict as an error that says whether the existing network belongs to another lab or to something
+ * else.
+ */
 async function explainConflict(error: unknown, name: string, execution: Execution): Promise<never> {
   if (!(error instanceof LabError) || error.code !== 'engine/conflict') throw error;
   const { networks } = await execution.engine.list(execution.lab);

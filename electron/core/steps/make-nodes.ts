@@ -8,8 +8,9 @@ import type { StepOf } from './step.ts';
 import { skipCommand, track } from './track.ts';
 
 /**
- * Creates all missing containers at the same time, then starts the ones that are not running. `first` starts before the
- * others; idle nodes are never started.
+ * Runs a step of the kind `nodes`: removes the nodes in `replaces`, creates all missing containers in parallel, then
+ * starts those that are not running. The node `first` starts before the others. Nodes with the `idle` label are never
+ * started.
  */
 export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execution: Execution): Promise<void> {
   const { nodes, replaces = [] } = step;
@@ -25,11 +26,11 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       }),
     ),
   );
-  const missing = await missingNetworks(nodes, execution);
+  const unconnected = await findUnconnectedNetworks(nodes, execution);
   const creations = nodes.map((spec, index) => {
     const command = commands[index];
     const id = execution.ids.get(spec.node);
-    const networks = missing.get(spec.node) ?? [];
+    const networks = unconnected.get(spec.node) ?? [];
     if (id !== undefined && networks.length === 0) return skipCommand(command);
     if (id !== undefined)
       return track(command, execution, async () => {
@@ -37,10 +38,10 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
       });
     return track(command, execution, async () => {
       const create = (signal: AbortSignal) => execution.engine.nodes.create(spec, signal);
-      const made = replaces.includes(spec.node)
+      const creating = replaces.includes(spec.node)
         ? create(AbortSignal.timeout(step.timeout))
         : createAndRecord(record, spec.name, execution, create);
-      execution.ids.set(spec.node, await made);
+      execution.ids.set(spec.node, await creating);
     });
   });
   await allEnded(creations);
@@ -64,11 +65,11 @@ export async function makeNodes(step: StepOf<'nodes'>, record: StepRecord, execu
 }
 
 /**
- * Networks that still have to be connected to a container, by node. They are connected one after the other, and the
- * backend may have been killed in between. This only applies to containers that never ran: if a node has run and lacks
- * a network, a user disconnected it.
+ * Finds, for each node, the networks that still have to be connected to its container. Networks are connected one after
+ * the other, and the backend may have been killed in between. Only containers that have never run are considered: if a
+ * node has run and lacks a network, a user disconnected it.
  */
-async function missingNetworks(
+async function findUnconnectedNetworks(
   specs: readonly NodeSpec[],
   execution: Execution,
 ): Promise<ReadonlyMap<string, NodeSpec['networks']>> {
@@ -78,8 +79,8 @@ async function missingNetworks(
     nodes
       .filter(({ state }) => state === 'created')
       .map(({ node, attached }) => {
-        const wanted = specs.find((spec) => spec.node === node)?.networks ?? [];
-        return [node, wanted.filter(({ name }) => !attached.some(({ network }) => network === name))];
+        const planned = specs.find((spec) => spec.node === node)?.networks ?? [];
+        return [node, planned.filter(({ name }) => !attached.some(({ network }) => network === name))];
       }),
   );
 }

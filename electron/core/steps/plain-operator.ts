@@ -5,7 +5,10 @@ import { outOfMemoryError } from '../../engines/nodes/out-of-memory.ts';
 import { inputOf } from './command-input.ts';
 import { known, largestOutput, type NodeCommand, type Operator } from './step.ts';
 
-/** An operator whose commands are in no step. Without a signal nothing cancels it, as an undo needs. */
+/**
+ * Creates an operator (an object that runs commands in nodes) for use outside a step, so its commands are not recorded.
+ * Without `signal` it cannot be cancelled, which is what an undo needs.
+ */
 export function plainOperator(
   engine: NodeAccess,
   { nodes }: Pick<Found, 'nodes'>,
@@ -13,24 +16,24 @@ export function plainOperator(
   timeoutMs = 60_000,
 ): Operator {
   const captured = new Map<string, string>();
-  const named = (node: string) => {
+  const getNode = (node: string) => {
     const found = nodes.find((one) => one.node === node);
     if (found === undefined) throw new LabError('engine/not-found', `${node} does not exist.`);
     return found;
   };
-  const attempt = async (command: NodeCommand, more: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
-    const { id, timeoutFactor = 1 } = named(command.node);
-    const [words, timeout] = [known(command.words, captured), timeoutMs * timeoutFactor];
-    const result = await engine.exec(id, words, {
-      timeout,
-      ...more,
+  const attempt = async (command: NodeCommand, options: Pick<ExecOptions, 'outputLimit' | 'onOutput'> = {}) => {
+    const { id, timeoutFactor = 1 } = getNode(command.node);
+    const [argv, scaledTimeoutMs] = [known(command.words, captured), timeoutMs * timeoutFactor];
+    const result = await engine.exec(id, argv, {
+      timeout: scaledTimeoutMs,
+      ...options,
       ...(signal && { signal }),
       ...inputOf(command, captured),
     });
     if (result.timedOut)
       throw new LabError(
         'command/timeout',
-        `"${words.join(' ')}" on ${command.node} timed out after ${timeout / 1000} s.`,
+        `"${argv.join(' ')}" on ${command.node} timed out after ${scaledTimeoutMs / 1000} s.`,
         {
           detail: `${result.stdout}${result.stderr}`,
         },
@@ -42,7 +45,7 @@ export function plainOperator(
     const { exitCode, stdout, stderr, outOfMemory } = await attempt(command, { outputLimit: largestOutput });
     if (exitCode === 0) return stdout;
     const line = known(command.words, captured).join(' ');
-    if (outOfMemory) throw outOfMemoryError(`"${line}"`, named(command.node), exitCode, stderr);
+    if (outOfMemory) throw outOfMemoryError(`"${line}"`, getNode(command.node), exitCode, stderr);
     throw new LabError('command/failed', `"${line}" failed on ${command.node} with exit code ${exitCode}.`, {
       detail: `${stdout}${stderr}`,
     });
@@ -52,10 +55,10 @@ export function plainOperator(
     read,
     run: async (command) => (await read(command)).trim(),
     file: async (node, path) => {
-      const content = await engine.copyFrom(named(node).id, path);
+      const content = await engine.copyFrom(getNode(node).id, path);
       return content === null ? null : new TextDecoder().decode(content);
     },
-    names: (node, path) => engine.namesIn(named(node).id, path),
-    folder: (node, path) => engine.copyFolderFrom(named(node).id, path),
+    names: (node, path) => engine.namesIn(getNode(node).id, path),
+    folder: (node, path) => engine.copyFolderFrom(getNode(node).id, path),
   };
 }

@@ -20,7 +20,7 @@ interface ChainEntry {
 }
 
 /**
- * Runs all chains of a step in parallel.
+ * Runs a step of the kind `commands`. Its chains run in parallel, and the commands within each chain in order.
  * @throws LabError 'command/failed' | 'command/timeout' with the output as detail
  */
 export async function runChains(step: CommandsStep, record: StepRecord, execution: Execution): Promise<void> {
@@ -45,13 +45,16 @@ async function runChain(
   execution: Execution,
 ): Promise<void> {
   const node = entries[0]?.nodeCommand.node ?? '';
-  // 'cancelled', because the step that starts the node reports the actual error.
+  // If the node failed to start, throw 'cancelled', because the step that starts it reports the actual error.
   if ((await execution.starting.get(node)?.promise) === false)
     throw new LabError('cancelled', `${node} is not running.`);
   await runEntries(step, record, entries, execution, true);
 }
 
-/** @param canRetry whether the step's `again` may be used after a failure */
+/**
+ * Runs commands in order, and retries a failed one if the step allows it.
+ * @param canRetry whether the step's `again` hook may be used after a failure
+ */
 async function runEntries(
   step: CommandsStep,
   record: StepRecord,
@@ -59,7 +62,7 @@ async function runEntries(
   execution: Execution,
   canRetry: boolean,
 ): Promise<void> {
-  for (const group of groups(entries, step)) {
+  for (const group of groupIntoExecs(entries, step)) {
     execution.signal.throwIfAborted();
     await runGroup(step, group, execution).catch((error: unknown) =>
       retry(step, record, group, execution, { error, canRetry }),
@@ -67,10 +70,13 @@ async function runEntries(
   }
 }
 
-/** Milliseconds between two attempts of a command that is temporarily refused. */
-const busyDelay = 500;
+/** The delay between two attempts of a command that is temporarily refused. */
+const busyRetryDelayMs = 500;
 
-/** Continues after a failed command, if the step says how. @throws the command's error if it does not */
+/**
+ * Retries a failed command as the step's `busy` or `again` hook directs, then runs the rest of its group.
+ * @throws the command's error if neither hook applies
+ */
 async function retry(
   step: CommandsStep,
   record: StepRecord,
@@ -78,41 +84,43 @@ async function retry(
   execution: Execution,
   { error, canRetry }: { readonly error: unknown; readonly canRetry: boolean },
 ): Promise<void> {
-  const at = group.findIndex(({ command }) => command.state === 'failed');
-  const failed = group[at];
+  const failedIndex = group.findIndex(({ command }) => command.state === 'failed');
+  const failed = group[failedIndex];
   if (failed === undefined || !(error instanceof LabError)) throw error;
   if (step.busy?.(failed.command.output) === true) {
     await retryWhileBusy(step, record, failed, execution, error);
-    return runEntries(step, record, group.slice(at + 1), execution, canRetry);
+    return runEntries(step, record, group.slice(failedIndex + 1), execution, canRetry);
   }
   if (!canRetry) throw error;
-  const first = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
-  if (first === null) throw error;
+  const preparation = step.again?.(failed.nodeCommand, failed.command.output, error.code === 'command/timeout') ?? null;
+  if (preparation === null) throw error;
   const { retryGuard } = step;
-  const rest = group.slice(at + 1);
-  if (retryGuard !== undefined && (await succeedsLate(retryGuard, step.timeout, error, execution))) {
+  const remaining = group.slice(failedIndex + 1);
+  if (retryGuard !== undefined && (await waitForLateSuccess(retryGuard, step.timeout, error, execution))) {
     record.note = 'The command did not report success, but it has had its effect.';
-    return runEntries(step, record, rest, execution, false);
+    return runEntries(step, record, remaining, execution, false);
   }
-  const more = [...first, failed.nodeCommand].map((nodeCommand) => freshEntry(nodeCommand, execution));
-  record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...more.map(({ command }) => command));
+  const retryEntries = [...preparation, failed.nodeCommand].map((nodeCommand) =>
+    createChainEntry(nodeCommand, execution),
+  );
+  record.commands.splice(record.commands.indexOf(failed.command) + 1, 0, ...retryEntries.map(({ command }) => command));
   record.note = `${error.message} Retried once.`;
   try {
-    await runEntries(step, record, more.slice(0, -1), execution, false);
+    await runEntries(step, record, retryEntries.slice(0, -1), execution, false);
   } catch (thrown) {
     if (retryGuard !== undefined) await undoCommands(retryGuard.rollback, () => false, record, execution);
     throw thrown;
   }
-  await runEntries(step, record, [...more.slice(-1), ...rest], execution, false);
+  await runEntries(step, record, [...retryEntries.slice(-1), ...remaining], execution, false);
 }
 
 /**
- * Waits until the failed command has had its effect (true), or may be retried (false).
- * @throws its error if neither happens
+ * Waits until a command that reported failure has had its effect after all (true), or may safely be retried (false).
+ * @throws the command's error if neither happens in time
  */
-async function succeedsLate(
+async function waitForLateSuccess(
   guard: RetryGuard,
-  timeout: number,
+  timeoutMs: number,
   failure: LabError,
   { labs, lab, signal }: Execution,
 ): Promise<boolean> {
@@ -122,7 +130,7 @@ async function succeedsLate(
     return hasSucceeded ? null : guard.unmet(view);
   };
   try {
-    await labs.waitFor(lab, unmet, { timeout, signal });
+    await labs.waitFor(lab, unmet, { timeout: timeoutMs, signal });
     return hasSucceeded;
   } catch (error) {
     if (!(error instanceof LabError) || error.code !== 'step/timeout') throw error;
@@ -134,8 +142,8 @@ async function succeedsLate(
 }
 
 /**
- * Repeats a command that is temporarily refused. The record keeps the first and the last attempt.
- * @throws the last refusal at the step's limit
+ * Repeats a command that is temporarily refused. The record holds the first and the last attempt.
+ * @throws the last refusal when the step's timeout is reached
  */
 async function retryWhileBusy(
   step: CommandsStep,
@@ -144,14 +152,14 @@ async function retryWhileBusy(
   execution: Execution,
   refusal: LabError,
 ): Promise<void> {
-  const limit = Date.now() + step.timeout;
-  const entry = freshEntry(nodeCommand, execution);
+  const deadlineAt = Date.now() + step.timeout;
+  const entry = createChainEntry(nodeCommand, execution);
   record.commands.splice(record.commands.indexOf(command) + 1, 0, entry.command);
   const note = `${refusal.message} Trying again until it is accepted.`;
   record.note = note;
   for (;;) {
     execution.changed();
-    await pause(busyDelay, undefined, { signal: execution.signal });
+    await pause(busyRetryDelayMs, undefined, { signal: execution.signal });
     entry.command.output = '';
     entry.command.exitCode = null;
     try {
@@ -159,40 +167,42 @@ async function retryWhileBusy(
       if (record.note === note) record.note = step.note ?? '';
       return;
     } catch (error) {
-      if (step.busy?.(entry.command.output) !== true || Date.now() >= limit) throw error;
+      if (step.busy?.(entry.command.output) !== true || Date.now() >= deadlineAt) throw error;
     }
   }
 }
 
-function freshEntry(nodeCommand: NodeCommand, { record }: Execution): ChainEntry {
+function createChainEntry(nodeCommand: NodeCommand, { record }: Execution): ChainEntry {
   const { node: on, capture } = nodeCommand;
   const line = commandLine(nodeCommand, record.captured);
   return { nodeCommand, command: freshCommand({ on, line }, capture?.secret === true) };
 }
 
 /**
- * Groups consecutive commands on the same node into one exec. Commands with captured output, variables or an expected
- * failure run alone. An exec has only one input, so only one command per group can read it. If the step has `again`, a
- * command that reads input (a preseed) is the one that can hang, and runs alone to have the full time limit for itself.
+ * Groups consecutive commands on the same node, so that each group can run in one exec. Commands with captured output,
+ * environment variables or an expected failure run alone. An exec has only one stdin, so only one command per group can
+ * read it. If the step has an `again` hook, a command that reads stdin (a preseed) is the one that can hang, so it runs
+ * alone and has the full timeout to itself.
  */
-function groups(entries: readonly ChainEntry[], { again }: CommandsStep): readonly (readonly ChainEntry[])[] {
-  const all: ChainEntry[][] = [];
+function groupIntoExecs(entries: readonly ChainEntry[], { again }: CommandsStep): readonly (readonly ChainEntry[])[] {
+  const groups: ChainEntry[][] = [];
   for (const entry of entries) {
-    const group = all.at(-1) ?? [];
+    const group = groups.at(-1) ?? [];
     const [first] = group;
-    const together = first?.nodeCommand.node === entry.nodeCommand.node && [...group, entry].every(isPlain);
-    const readers = [...group, entry].filter(reads).length;
-    if (together && readers <= (again === undefined ? 1 : 0)) group.push(entry);
-    else all.push([entry]);
+    const canShareExec = first?.nodeCommand.node === entry.nodeCommand.node && [...group, entry].every(isGroupable);
+    const readers = [...group, entry].filter(readsStdin).length;
+    if (canShareExec && readers <= (again === undefined ? 1 : 0)) group.push(entry);
+    else groups.push([entry]);
   }
-  return all;
+  return groups;
 }
 
-const isPlain = ({ nodeCommand: { capture, refused, environment } }: ChainEntry) =>
+const isGroupable = ({ nodeCommand: { capture, refused, environment } }: ChainEntry) =>
   capture === undefined && refused === undefined && environment === undefined;
 
-const reads = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefined;
+const readsStdin = ({ nodeCommand }: ChainEntry) => nodeCommand.stdin !== undefined;
 
+/** Runs a group of commands in one exec, and records the output, exit code and captured value of each. */
 async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execution: Execution): Promise<void> {
   const { captured, secrets } = execution.record;
   const argv = group.map(({ nodeCommand, command }) => {
@@ -200,7 +210,7 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     return known(nodeCommand.words, captured);
   });
   const [only] = argv;
-  const alone = group.length === 1 && only !== undefined;
+  const isSingleCommand = group.length === 1 && only !== undefined;
   let current = group[0];
   if (current === undefined) return;
   const output = new ChainOutput({
@@ -220,19 +230,19 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     },
   });
   const { nodeCommand, command } = current;
-  const reader = group.findIndex(reads);
+  const stdinIndex = group.findIndex(readsStdin);
   begin(command);
   execution.changed();
   try {
     const result = await execution.engine.exec(
       idOf(execution, nodeCommand.node),
-      alone ? only : chainCommand(argv, reader),
+      isSingleCommand ? only : chainCommand(argv, stdinIndex),
       {
         timeout: step.timeout,
         signal: execution.signal,
-        ...inputOf(group[reader]?.nodeCommand ?? nodeCommand, captured),
+        ...inputOf(group[stdinIndex]?.nodeCommand ?? nodeCommand, captured),
         onOutput: (text) => {
-          if (alone) addOutput(command, text);
+          if (isSingleCommand) addOutput(command, text);
           else output.feed(text);
           execution.changed();
         },
@@ -243,9 +253,10 @@ async function runGroup(step: CommandsStep, group: readonly ChainEntry[], execut
     const isForeign = capture?.foreign === true;
     if (capture !== undefined && result.exitCode === 0 && (capture.secret || (isForeign && isSecret('', printed))))
       secrets.add(printed, isForeign);
-    // The record only keeps the end of a long output, which the mask of the whole secret would not match.
+    // The record holds only the end of a long output, which would not match the whole secret, so mask that end
+    // separately.
     if (capture?.secret === true && command.output.length < printed.length) secrets.add(command.output.trim(), true);
-    if (alone && !result.timedOut) command.exitCode = result.exitCode;
+    if (isSingleCommand && !result.timedOut) command.exitCode = result.exitCode;
     if (result.timedOut || (nodeCommand.refused === true ? !isRefusal(result.exitCode) : result.exitCode !== 0))
       throw commandFailure(step, current.nodeCommand, current.command, result);
     if (capture !== undefined) captured.set(capture.name, printed);

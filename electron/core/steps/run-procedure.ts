@@ -6,13 +6,18 @@ import { addOutput, begin, end, freshCommand, type StepRecord } from './executio
 import { idOf, type Execution } from './execution.ts';
 import { known, largestOutput, type NodeCommand, type Operator, type Printed, type StepOf } from './step.ts';
 
-/** Runs the function of a step, and records each of its commands when it starts. @throws LabError */
+/**
+ * Runs a step of the kind `procedure`: calls its function with an operator that runs commands in nodes, and adds each
+ * command to the step's record as it starts.
+ * @throws LabError
+ */
 export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord, execution: Execution): Promise<void> {
   const { captured } = execution.record;
 
+  // `run` and `read` fail on a non-zero exit code, `attempt` does not. `read` does not copy stdout into the record.
   async function execute(
     nodeCommand: NodeCommand,
-    how: 'run' | 'read' | 'attempt',
+    mode: 'run' | 'read' | 'attempt',
     onOutput?: (text: string) => void,
   ): Promise<Printed> {
     execution.signal.throwIfAborted();
@@ -26,16 +31,16 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
         timeout: step.timeout,
         signal: execution.signal,
         ...inputOf(nodeCommand, captured),
-        ...(how === 'read' ? { outputLimit: largestOutput } : {}),
+        ...(mode === 'read' ? { outputLimit: largestOutput } : {}),
         onOutput: (text) => {
-          if (how === 'read') return;
+          if (mode === 'read') return;
           onOutput?.(text);
           addOutput(command, text);
           execution.changed();
         },
       });
-      if (how === 'read') addOutput(command, result.stderr);
-      if (result.timedOut || (how !== 'attempt' && result.exitCode !== 0))
+      if (mode === 'read') addOutput(command, result.stderr);
+      if (result.timedOut || (mode !== 'attempt' && result.exitCode !== 0))
         throw commandFailure(step, nodeCommand, command, result);
       command.exitCode = result.exitCode;
       end(command);
@@ -60,8 +65,8 @@ export async function runProcedure(step: StepOf<'procedure'>, record: StepRecord
     names: (node, path) => execution.engine.namesIn(idOf(execution, node), path),
     folder: (node, path) => execution.engine.copyFolderFrom(idOf(execution, node), path),
   };
-  const note = (words: string) => {
-    record.note = words;
+  const note = (text: string) => {
+    record.note = text;
     execution.changed();
   };
   record.note = await step.run(operator, { signal: execution.signal, note });

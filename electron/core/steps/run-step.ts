@@ -12,7 +12,11 @@ import { runProcedure } from './run-procedure.ts';
 import type { OnCommand, StepOf } from './step.ts';
 import { track } from './track.ts';
 
-/** Runs one step. Nothing is still running when it returns or throws. @throws LabError */
+/**
+ * Runs one step by dispatching on its kind, with its timeout scaled by the engine's timeout factor. None of its work is
+ * still running when this returns or throws.
+ * @throws LabError
+ */
 export async function runStep(record: StepRecord, execution: Execution): Promise<void> {
   const timeoutFactor = execution.engine.traits.timeoutFactor ?? 1;
   const step = { ...record.step, timeout: record.step.timeout * timeoutFactor };
@@ -32,7 +36,7 @@ export async function runStep(record: StepRecord, execution: Execution): Promise
     case 'wait':
       return waitFor(step, record, execution);
     case 'power-cut':
-      return cutPower(step, record, execution);
+      return killNodes(step, record, execution);
     case 'node':
       return runNodeStep(step, record, execution);
     case 'work':
@@ -73,12 +77,12 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
   execution.signal.throwIfAborted();
   await allEnded(
     step.to.map((to, index) => {
-      const own = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
-      own.forEach(begin);
+      const commands = record.commands.slice(index * step.paths.length, (index + 1) * step.paths.length);
+      commands.forEach(begin);
       return execution.engine.copyInto(idOf(execution, to), files).then(
-        () => own.forEach((command) => end(command)),
+        () => commands.forEach((command) => end(command)),
         (error: unknown) => {
-          own.forEach((command) => end(command, error));
+          commands.forEach((command) => end(command, error));
           throw error;
         },
       );
@@ -89,8 +93,8 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
 async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Execution): Promise<void> {
   let result = '';
   const unmet: typeof step.unmet = (view) => {
-    const words = step.unmet(view);
-    if (words !== null) return words;
+    const reason = step.unmet(view);
+    if (reason !== null) return reason;
     result = step.tells?.(view) ?? '';
     for (const [name, value] of Object.entries(step.captures?.(view) ?? {})) execution.record.captured.set(name, value);
     return null;
@@ -98,15 +102,15 @@ async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Exec
   await execution.labs.waitFor(execution.lab, unmet, {
     timeout: step.timeout,
     signal: execution.signal,
-    onUnmet: (words) => {
-      record.note = words;
+    onUnmet: (reason) => {
+      record.note = reason;
       execution.changed();
     },
   });
   record.note = result;
 }
 
-async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, execution: Execution): Promise<void> {
+async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, execution: Execution): Promise<void> {
   await allEnded(
     step.nodes.map((node, index) =>
       track(record.commands[index], execution, async () => {
@@ -119,14 +123,14 @@ async function cutPower(step: StepOf<'power-cut'>, record: StepRecord, execution
 
 async function doWork(step: StepOf<'work'>, record: StepRecord, execution: Execution): Promise<void> {
   const { signal, changed } = execution;
-  const note = (words: string) => {
-    record.note = words;
+  const note = (text: string) => {
+    record.note = text;
     changed();
   };
   const onCommand: OnCommand = (line, done) => {
     const command = freshCommand({ on: 'engine', line }, false);
     record.commands.push(command);
-    // The step gets the failure from its own call.
+    // Ignore the rejection here: the step gets the failure from its own call.
     track(command, execution, () => done).catch(() => undefined);
   };
   const planned = [...record.commands];
@@ -149,7 +153,7 @@ async function removeAll(
   execution: Execution,
 ): Promise<void> {
   const { engine } = execution;
-  if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await forgetLinks(step.nodes, execution);
+  if (step.kind === 'remove-nodes' && step.keepVolumes !== true) await removeLinkFaults(step.nodes, execution);
   const removals =
     step.kind === 'remove-nodes'
       ? step.nodes.map((node) => async () => {
@@ -165,10 +169,10 @@ async function removeAll(
 }
 
 /**
- * Ends the faults of links of nodes that go for good. Otherwise a later node with the same name and address would have
- * them.
+ * Removes the link faults of nodes that are being removed permanently. Otherwise a later node with the same name and
+ * address would inherit them.
  */
-async function forgetLinks(nodes: readonly string[], { engine, lab, signal }: Execution): Promise<void> {
+async function removeLinkFaults(nodes: readonly string[], { engine, lab, signal }: Execution): Promise<void> {
   const stays = ({ from, to }: LabLink) => !nodes.includes(from) && !nodes.includes(to);
   await engine.links.change(lab, (links) => links.filter(stays), { signal });
 }

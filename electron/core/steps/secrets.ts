@@ -1,21 +1,21 @@
 const dots = '••••••';
 
 /**
- * The secrets of one run, which must not appear on any screen or in any record, log or export. Commands add to them
- * while they run.
+ * The secrets of one run, which must not appear on any screen or in any record, log or export. Commands add to the set
+ * as they run.
  */
 export class Secrets {
   readonly #masks = new Map<string, string>();
 
-  /** @param wholly shows nothing of it, because its first characters may be secret, too */
-  add(value: string, wholly = false): void {
+  /** Registers a secret. @param hideFully whether to hide even its first characters, because they may be secret too */
+  add(value: string, hideFully = false): void {
     if (value === '') return;
-    const mask = wholly ? dots : maskSecret(value);
-    // The second form is the one within a quoted word of a command line.
+    const mask = hideFully ? dots : maskSecret(value);
+    // Also mask the form that the secret takes inside a single-quoted shell argument.
     this.#masks.set(value, mask).set(value.replaceAll("'", `'\\''`), mask);
   }
 
-  /** The text with each secret cut to its first characters, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
+  /** Returns the text with each secret masked, e.g. `microovn cluster join eyJzZWNyZXQiOi…`. */
   mask(text: string): string {
     let masked = text;
     for (const [value, mask] of this.#masks) masked = masked.replaceAll(value, () => mask);
@@ -24,8 +24,8 @@ export class Secrets {
 }
 
 /**
- * The first 14 characters of a long secret, otherwise only dots. A join token begins with base64 of `{"secret":"`, so
- * these 14 characters show what it is, but contain nothing secret.
+ * Returns the first 14 characters of a long secret, or only dots for a short one. A join token begins with the base64
+ * of `{"secret":"`, so these 14 characters show what it is without revealing anything.
  */
 function maskSecret(value: string): string {
   return value.length >= 40 ? `${value.slice(0, 14)}…` : dots;

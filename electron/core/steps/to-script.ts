@@ -5,6 +5,7 @@ import { commandParts, variableName } from './command-line.ts';
 import { ledger } from './ledger.ts';
 import type { NodeCommand, Step } from './step.ts';
 
+/** What an exported script needs besides the steps: the lab's name, and the engine's command lines. */
 export interface ScriptOptions {
   readonly lab: string;
   readonly lines: ScriptLines;
@@ -13,8 +14,9 @@ export interface ScriptOptions {
 }
 
 /**
- * A plan as a POSIX shell script, for a machine with the engine and the node image. Captured values become shell
- * variables, and waits become commands that wait. Chains run one after the other: this is slower, but easier to follow.
+ * Exports a plan as a POSIX shell script, for a machine that has the engine and the node image. Captured values become
+ * shell variables, and waits become commands that wait. Chains run one after the other, which is slower but easier to
+ * follow.
  */
 export function toScript(steps: readonly Step[], options: ScriptOptions): string {
   const hasVolumes = steps.some(
@@ -27,16 +29,16 @@ export function toScript(steps: readonly Step[], options: ScriptOptions): string
     ...options.lines.removeLab(options.lab, hasVolumes).map((line) => `#   ${line}`),
     'set -eu',
   ];
-  const body = steps.flatMap((step) => ['', `# ${step.title}`, ...noteLines(step), ...stepLines(step, options)]);
+  const body = steps.flatMap((step) => ['', `# ${step.title}`, ...formatNote(step), ...formatStep(step, options)]);
   return [...head, ...body, ''].join('\n');
 }
 
-/** The step's remark as comments, e.g. the form of the command in older documentation. */
-function noteLines({ note }: Step): readonly string[] {
+/** Formats the step's note as comment lines. */
+function formatNote({ note }: Step): readonly string[] {
   return note === undefined ? [] : note.split('\n').map((line) => `# ${line}`);
 }
 
-function stepLines(step: Step, options: ScriptOptions): readonly string[] {
+function formatStep(step: Step, options: ScriptOptions): readonly string[] {
   const { lines, lab } = options;
   switch (step.kind) {
     case 'image':
@@ -52,9 +54,9 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
         lines.startAll(step.nodes.map((node) => node.name)),
       ];
     case 'commands':
-      return step.chains.flat().map((command) => execLine(command, options));
+      return step.chains.flat().map((command) => formatExec(command, options));
     case 'wait':
-      return step.script.map((command) => execLine(command, options));
+      return step.script.map((command) => formatExec(command, options));
     case 'procedure':
       throw new LabError('internal', `The step "${step.title}" cannot be part of a script.`);
     case 'copy':
@@ -72,21 +74,21 @@ function stepLines(step: Step, options: ScriptOptions): readonly string[] {
 }
 
 /**
- * One command, with its here-document. A failure ends the script (`set -e`), and so does the success of a command that
- * is expected to fail. The last line of captured output is extracted in a separate command, because a pipe would hide
- * the exit code.
+ * Formats one command, with its here-document. A failure ends the script (`set -e`), and so does the success of a
+ * command that is expected to fail. The last line of captured output is extracted in a separate command, because a pipe
+ * would hide the exit code.
  */
-function execLine(command: NodeCommand, { lines, lab }: ScriptOptions): string {
+function formatExec(command: NodeCommand, { lines, lab }: ScriptOptions): string {
   const { open, body } = commandParts(command);
   const line = `${lines.exec(`${lab}-${command.node}`, body !== null)} ${open}`;
   const document = body === null ? '' : `\n${body}`;
   if (command.refused === true) {
-    const words = shellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
-    return `# This command is expected to fail:\nif ${line}; then echo ${words} >&2; exit 1; fi${document}`;
+    const message = shellLine([`Expected failure, but it succeeded: ${command.words.join(' ')}`]);
+    return `# This command is expected to fail:\nif ${line}; then echo ${message} >&2; exit 1; fi${document}`;
   }
   if (command.capture === undefined) return `${line}${document}`;
   const variable = variableName(command.capture.name);
-  const kept = `${variable}=$(${line}${document}${body === null ? '' : '\n'})`;
-  if (command.capture.last !== true) return kept;
-  return `${kept}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
+  const assignment = `${variable}=$(${line}${document}${body === null ? '' : '\n'})`;
+  if (command.capture.last !== true) return assignment;
+  return `${assignment}\n${variable}=$(printf '%s\\n' "$${variable}" | tail -n 1)`;
 }

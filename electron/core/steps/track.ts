@@ -2,7 +2,7 @@ import { LabError } from '../../../shared/errors.ts';
 import { addOutput, begin, end, type CommandRecord } from './execution-record.ts';
 import type { Execution } from './execution.ts';
 
-/** Runs the work of one command, and records its times, result and output. */
+/** Runs `work` as one command of a step, and records the command's times, result and error output. */
 export async function track(
   command: CommandRecord | undefined,
   execution: Execution,

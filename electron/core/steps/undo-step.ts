@@ -6,21 +6,21 @@ import type { StepRecord } from './execution-record.ts';
 import { idOf, type Execution } from './execution.ts';
 import { known, type NodeCommand } from './step.ts';
 
-/** Milliseconds for one command of an undo. */
-const commandTimeout = 30_000;
-/** Milliseconds for a container. */
-const creationTimeout = 60_000;
+/** The timeout of one undo command, before the engine's timeout factor is applied. */
+const commandTimeoutMs = 30_000;
+/** The timeout for recreating one container. */
+const creationTimeoutMs = 60_000;
 
 /**
- * Undoes one step; calling it twice is not an error. Removes only what the step itself created, and only if it has this
- * lab's label.
+ * Undoes one step. It is idempotent, and removes only what the step itself created, and only if that has this lab's
+ * label.
  * @returns whether there was anything to undo
  * @throws LabError
  */
 export async function undoStep(record: StepRecord, execution: Execution): Promise<boolean> {
   const { step } = record;
   if (step.kind === 'commands' && step.undo !== undefined) {
-    await passGuard(record, execution);
+    await waitForUndoGuard(record, execution);
     return undoCommands(step.undo, step.nothingToUndo, record, execution);
   }
   if (step.kind === 'power-cut') return startNodes(step.nodes, execution);
@@ -33,37 +33,40 @@ export async function undoStep(record: StepRecord, execution: Execution): Promis
   if (record.made.length === 0) return false;
   const found = await execution.engine.list(execution.lab);
   if (step.kind === 'nodes') {
-    // Keep containers that took over existing data: they may have upgraded it, and then the old container could not
+    // Keep containers that took over existing data: they may have upgraded it, and the old container could then not
     // read it.
-    const stays = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
-    const ours = found.nodes.filter(({ name }) => record.made.includes(name) && !stays.has(name));
-    if (ours.some(({ state }) => state !== 'created')) await passGuard(record, execution);
-    await Promise.all(ours.map(({ id }) => execution.engine.nodes.remove(id)));
+    const tookOverData = new Set(step.nodes.flatMap(({ name, takesOver }) => (takesOver === true ? [name] : [])));
+    const created = found.nodes.filter(({ name }) => record.made.includes(name) && !tookOverData.has(name));
+    if (created.some(({ state }) => state !== 'created')) await waitForUndoGuard(record, execution);
+    await Promise.all(created.map(({ id }) => execution.engine.nodes.remove(id)));
     if (step.afterUndo !== undefined) {
       record.made = [];
       await undoCommands(step.afterUndo, () => false, record, execution);
     }
   }
   if (step.kind === 'networks') {
-    const ours = found.networks.filter((network) => record.made.includes(network.name));
-    await Promise.all(ours.map((network) => execution.engine.networks.remove(network.name)));
+    const created = found.networks.filter((network) => record.made.includes(network.name));
+    await Promise.all(created.map((network) => execution.engine.networks.remove(network.name)));
   }
   record.made = [];
   return true;
 }
 
-async function passGuard({ step: { undoGuard } }: StepRecord, execution: Execution): Promise<void> {
+async function waitForUndoGuard({ step: { undoGuard } }: StepRecord, execution: Execution): Promise<void> {
   const { labs, lab, signal } = execution;
-  if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeout: timeoutIn(execution), signal });
+  if (undoGuard !== undefined) await labs.waitFor(lab, undoGuard, { timeout: getUndoTimeoutMs(execution), signal });
 }
 
-/** Whether this command succeeds. False also without a command, and if its node cannot be asked. */
+/**
+ * Runs a command, and returns whether it succeeded. Returns false if there is no command, or if its node cannot be
+ * reached.
+ */
 export async function succeeds(command: NodeCommand | undefined, execution: Execution): Promise<boolean> {
   if (command === undefined) return false;
   try {
-    const words = known(command.words, execution.record.captured);
+    const argv = known(command.words, execution.record.captured);
     return (
-      (await execution.engine.exec(idOf(execution, command.node), words, { timeout: timeoutIn(execution) }))
+      (await execution.engine.exec(idOf(execution, command.node), argv, { timeout: getUndoTimeoutMs(execution) }))
         .exitCode === 0
     );
   } catch (error) {
@@ -72,7 +75,7 @@ export async function succeeds(command: NodeCommand | undefined, execution: Exec
   }
 }
 
-const timeoutIn = ({ engine }: Execution) => commandTimeout * (engine.traits.timeoutFactor ?? 1);
+const getUndoTimeoutMs = ({ engine }: Execution) => commandTimeoutMs * (engine.traits.timeoutFactor ?? 1);
 
 async function startNodes(nodes: readonly string[], execution: Execution): Promise<boolean> {
   const ids = nodes.flatMap((node) => execution.ids.get(node) ?? []);
@@ -84,7 +87,10 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): 
   const { nodes } = await execution.engine.list(execution.lab);
   const gone = specs.filter(({ node }) => !nodes.some((one) => one.node === node));
   for (const spec of gone) {
-    const id = await execution.engine.nodes.create({ ...spec, takesOver: true }, AbortSignal.timeout(creationTimeout));
+    const id = await execution.engine.nodes.create(
+      { ...spec, takesOver: true },
+      AbortSignal.timeout(creationTimeoutMs),
+    );
     execution.ids.set(spec.node, id);
     await execution.engine.nodes.start(id);
   }
@@ -92,8 +98,9 @@ async function recreateNodes(specs: readonly NodeSpec[], execution: Execution): 
 }
 
 /**
- * Runs all commands, even if some fail, and shows their errors as the note of the step.
- * @param nothingToUndo whether an error only means that there was nothing to undo. Other errors are thrown at the end
+ * Runs all undo commands, even if some fail, and shows their errors as the note of the step.
+ * @param nothingToUndo whether an error only means that there was nothing to undo. The first other error is thrown at
+ *   the end
  */
 export async function undoCommands(
   commands: readonly NodeCommand[],
@@ -102,17 +109,17 @@ export async function undoCommands(
   execution: Execution,
 ): Promise<boolean> {
   const failures: string[] = [];
-  let real: string | undefined;
+  let firstRealFailure: string | undefined;
   for (const command of commands) {
     const id = execution.ids.get(command.node);
     if (id === undefined) continue;
-    const words = known(command.words, execution.record.captured);
-    const options = { timeout: timeoutIn(execution), ...inputOf(command, execution.record.captured) };
-    const result = await execution.engine.exec(id, words, options).catch((error: unknown) => {
+    const argv = known(command.words, execution.record.captured);
+    const options = { timeout: getUndoTimeoutMs(execution), ...inputOf(command, execution.record.captured) };
+    const result = await execution.engine.exec(id, argv, options).catch((error: unknown) => {
       if (!(error instanceof LabError) || error.code !== 'node/not-running') throw error;
-      // The commands for the other nodes are needed all the more.
+      // This node is not running. Carry on, since the commands for the other nodes matter all the more.
       failures.push(error.message);
-      real ??= error.message;
+      firstRealFailure ??= error.message;
       return null;
     });
     if (result === null) continue;
@@ -123,13 +130,13 @@ export async function undoCommands(
       continue;
     }
     const reason = result.timedOut
-      ? `did not end within ${timeoutIn(execution) / 1000} s`
+      ? `did not end within ${getUndoTimeoutMs(execution) / 1000} s`
       : (result.stderr || result.stdout).trim();
-    const failure = `${words.join(' ')}: ${reason}`;
+    const failure = `${argv.join(' ')}: ${reason}`;
     failures.push(failure);
-    if (nothingToUndo?.(reason) === false) real ??= failure;
+    if (nothingToUndo?.(reason) === false) firstRealFailure ??= failure;
   }
   record.note = failures.join('\n');
-  if (real !== undefined) throw new LabError('command/failed', real);
+  if (firstRealFailure !== undefined) throw new LabError('command/failed', firstRealFailure);
   return true;
 }

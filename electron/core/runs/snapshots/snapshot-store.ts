@@ -13,7 +13,7 @@ import { knownRecipeOf, type Catalogue } from '../../recipes/catalogue.ts';
 
 type SnapshotEngine = Pick<Engines, 'snapshots'>;
 
-/** The snapshots of one lab or of all labs, newest first. */
+/** Lists the snapshots of one lab or of all labs, newest first. */
 export async function listSnapshots(
   engine: SnapshotEngine,
   recipes: Catalogue,
@@ -21,11 +21,11 @@ export async function listSnapshots(
 ): Promise<readonly Snapshot[]> {
   const found = await engine.snapshots.list(lab, { measure: true });
   return found
-    .map((snapshot) => describe(snapshot, recipes))
+    .map((snapshot) => toSnapshot(snapshot, recipes))
     .toSorted((a, b) => b.takenAt - a.takenAt || compareNames(a.name, b.name));
 }
 
-function describe(found: FoundSnapshot, recipes: Catalogue): Snapshot {
+function toSnapshot(found: FoundSnapshot, recipes: Catalogue): Snapshot {
   const record = parseRecord(found.record);
   const recipe = record?.request.recipe ?? '';
   return {
@@ -42,51 +42,55 @@ function describe(found: FoundSnapshot, recipes: Catalogue): Snapshot {
   };
 }
 
-/** Whether the snapshot contains all nodes. It does not if taking it was interrupted. */
+/** Whether the snapshot contains all its nodes. It does not if taking it was interrupted. */
 export function isComplete({ record, saved }: FoundSnapshot): boolean {
   const nodes = parseRecord(record)?.nodes;
   return nodes !== undefined && nodes.every(({ spec }) => saved.some(({ node }) => node === spec.node));
 }
 
-/** @throws LabError 'input/unknown' with the names of the existing snapshots */
+/**
+ * Returns a lab's snapshot by name.
+ * @throws LabError 'input/unknown', with the names of the existing snapshots in the fix
+ */
 export async function findSnapshot(engine: SnapshotEngine, lab: string, name: string): Promise<FoundSnapshot> {
-  const all = await engine.snapshots.list(lab);
-  const found = all.find((snapshot) => snapshot.name === name);
+  const snapshots = await engine.snapshots.list(lab);
+  const found = snapshots.find((snapshot) => snapshot.name === name);
   if (found !== undefined) return found;
-  const names = all.map((snapshot) => snapshot.name);
-  const near = didYouMean(name, names);
+  const names = snapshots.map((snapshot) => snapshot.name);
+  const suggestion = didYouMean(name, names);
   const known = names.length === 0 ? `${lab} has no snapshots.` : `Its snapshots are ${names.join(', ')}.`;
   throw new LabError('input/unknown', `${lab} has no snapshot named ${name}.`, {
     field: 'name',
-    fix: near === null ? known : `Did you mean ${near}?`,
+    fix: suggestion === null ? known : `Did you mean ${suggestion}?`,
   });
 }
 
 /**
- * The name for a new snapshot: the requested one, otherwise the next free one.
+ * Chooses the name of a new snapshot: the requested one after validating it, otherwise the next free one.
  * @throws LabError 'input/invalid' | 'input/taken'
  */
-export async function nameOfNew(engine: SnapshotEngine, lab: string, asked?: string): Promise<string> {
+export async function nameOfNew(engine: SnapshotEngine, lab: string, requested?: string): Promise<string> {
   const taken = (await engine.snapshots.list(lab)).map(({ name }) => name);
-  if (asked === undefined) return freeName('snapshot', taken);
-  const why = invalidNameReason(asked);
+  if (requested === undefined) return freeName('snapshot', taken);
+  const why = invalidNameReason(requested);
   if (why !== null) {
-    const better = suggestName(asked);
-    throw new LabError('input/invalid', `"${asked}" cannot be the name of a snapshot: ${why}.`, {
+    const suggestion = suggestName(requested);
+    throw new LabError('input/invalid', `"${requested}" cannot be the name of a snapshot: ${why}.`, {
       field: 'name',
-      ...(better === null ? {} : suggesting(better)),
+      ...(suggestion === null ? {} : suggesting(suggestion)),
     });
   }
-  if (taken.includes(asked))
-    throw new LabError('input/taken', `${lab} already has a snapshot named ${asked}.`, {
+  if (taken.includes(requested))
+    throw new LabError('input/taken', `${lab} already has a snapshot named ${requested}.`, {
       field: 'name',
-      fix: `Choose another name, or remove it first: \`quorate snapshot remove ${lab} ${asked}\``,
+      fix: `Choose another name, or remove it first: \`quorate snapshot remove ${lab} ${requested}\``,
     });
-  return asked;
+  return requested;
 }
 
 /**
- * Marks an interrupted restore as ended. Called when the user changes the lab: a later finish must not restore it then.
+ * Clears the marker of an interrupted restore. Called when the user changes the lab, because a later `quorate finish`
+ * must not then restore the snapshot over that change.
  */
 export async function forgetRestore(engine: Pick<Engine, 'snapshots'>, lab: string): Promise<void> {
   for (const snapshot of await engine.snapshots.list(lab))
@@ -94,8 +98,8 @@ export async function forgetRestore(engine: Pick<Engine, 'snapshots'>, lab: stri
 }
 
 /**
- * Cleans up if a backend was killed while it took a snapshot: resumes the nodes it had paused, and removes incomplete
- * snapshots.
+ * Cleans up after a backend that was killed while taking a snapshot: resumes the nodes that it had paused, and removes
+ * incomplete snapshots.
  */
 export async function clearInterrupted(
   engine: Pick<Engine, 'snapshots' | 'list' | 'nodes'>,
@@ -104,9 +108,9 @@ export async function clearInterrupted(
   for (const snapshot of await engine.snapshots.list(lab)) {
     if (snapshot.underWay === 'take') {
       const saved = parseRecord(snapshot.record)?.nodes ?? [];
-      const ran = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
+      const wereRunning = saved.filter(({ state }) => state === 'running').map(({ spec }) => spec.node);
       const paused = (await engine.list(lab)).nodes.filter(
-        ({ node, state }) => state === 'paused' && ran.includes(node),
+        ({ node, state }) => state === 'paused' && wereRunning.includes(node),
       );
       await allEnded(paused.map(({ id }) => engine.nodes.unpause(id)));
       await engine.snapshots.note(snapshot, null);

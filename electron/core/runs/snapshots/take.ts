@@ -22,20 +22,20 @@ import { settledIn } from './settled.ts';
 import { ownerOf } from '../../../engines/owner.ts';
 import { thisProcess } from '../../../lib/is-alive.ts';
 
-/** Milliseconds for all nodes. The data of LXD's nodes can contain instances and images. */
-const timeout = 900_000;
+/** How long saving all nodes may take. The data of LXD's nodes can contain instances and images. */
+const saveTimeoutMs = 900_000;
 
 /**
- * Saves all nodes of a lab at the same moment.
- * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if they cannot be paused
+ * Plans the run that takes a snapshot. It pauses all nodes of the lab, so that they are saved at the same moment.
+ * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if the nodes cannot be paused
  */
 export async function planTake(deps: RunsDeps, lab: string, name: string, force: boolean): Promise<RunPlan> {
   const plan = async () => {
-    // Whether a chassis is connected is only known a moment after the lab is first observed.
+    // Observe the lab briefly first, since the state of an OVN chassis is known only a moment after observation starts.
     await deps.labs.inspect(lab, { timeout: 1500, warnings: true });
-    const present = await readLab(deps, lab);
-    const step = saveStep(deps, present, name);
-    if (!force) await refuseUnsaved(deps, present, name);
+    const labState = await readLab(deps, lab);
+    const step = saveStep(deps, labState, name);
+    if (!force) await refuseUnpersistedWrites(deps, labState, name);
     return [step];
   };
   return {
@@ -50,11 +50,11 @@ export async function planTake(deps: RunsDeps, lab: string, name: string, force:
 }
 
 /**
- * A restore starts every server from its files.
- * @throws LabError 'input/invalid' if those of a primary lack its writes
+ * Refuses a snapshot that would lose writes held only in memory, since a restore starts every server from its files.
+ * @throws LabError 'input/invalid' if a primary's files do not contain its writes
  */
-async function refuseUnsaved({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
-  // The other checks of a start would write to the lab that is to be saved.
+async function refuseUnpersistedWrites({ engine }: RunsDeps, lab: LabWithRecipe, name: string): Promise<void> {
+  // Run only this one of the guard's checks for a start. The others would write to the lab that is about to be saved.
   const startsEmpty = lab.recipe.copies?.(lab).startsEmpty;
   if (startsEmpty === undefined) return;
   await guard(plainOperator(engine, lab.found), {
@@ -68,6 +68,7 @@ async function refuseUnsaved({ engine }: RunsDeps, lab: LabWithRecipe, name: str
 }
 
 /**
+ * Checks that a snapshot of the lab can be taken.
  * @throws LabError 'input/invalid' if the lab is only partly deployed | 'engine/refused' if its nodes cannot be paused
  */
 export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, nodes: readonly FoundNode[]): void {
@@ -82,7 +83,7 @@ export function refuseUnsaveable(engine: Pick<Engine, 'traits'>, lab: string, no
   if (nodes.some(({ state }) => state === 'running')) refuseLacking(engine, ['pause']);
 }
 
-/** The step that takes a snapshot. @throws LabError of {@link refuseUnsaveable} */
+/** The step that takes a snapshot. @throws LabError as {@link refuseUnsaveable} */
 export function saveStep(
   { engine }: RunsDeps,
   lab: LabWithRecipe,
@@ -97,7 +98,7 @@ export function saveStep(
     kind: 'work',
     id: 'save',
     title: nodes.length === 1 ? 'Save the node' : `Pause and save ${nodes.length} nodes`,
-    timeout,
+    timeout: saveTimeoutMs,
     lines: linesOf(lab, name, engine.traits.lines).map((line) => ({ on: 'engine', line })),
     run: async ({ signal, note }) => {
       await engine.snapshots.begin(
@@ -105,7 +106,7 @@ export function saveStep(
         JSON.stringify({ ...recordOf(lab, Date.now()), taker: thisProcess(), proof }),
       );
       await engine.snapshots.note(snapshot, 'take');
-      const begun = performance.now();
+      const pausedAt = performance.now();
       try {
         await allEnded(running.map(({ id }) => engine.nodes.pause(id)));
         await allEnded(nodes.map(({ id }) => engine.snapshots.save(id, snapshot, signal)));
@@ -113,7 +114,7 @@ export function saveStep(
         await allEnded(running.map(({ id }) => engine.nodes.unpause(id)));
       }
       await engine.snapshots.note(snapshot, null);
-      const seconds = ((performance.now() - begun) / 1000).toFixed(1);
+      const seconds = ((performance.now() - pausedAt) / 1000).toFixed(1);
       if (running.length > 0) note(`paused for ${seconds} s`);
     },
     undo: async () => {
@@ -123,34 +124,34 @@ export function saveStep(
   };
 }
 
-/** The commands a user would type for the same result. */
+/** Lists the commands that a user would type to take the same snapshot. */
 export function linesOf({ found, request, image }: LabWithRecipe, name: string, lines: EngineLines): readonly string[] {
   const snapshot = { lab: request.name, name };
   const { nodes } = found;
   const running = nodes.filter(({ state }) => state === 'running').map((node) => node.name);
-  const each = (verb: 'pause' | 'resume') =>
+  const linesForRunning = (verb: 'pause' | 'resume') =>
     running.length === 0 ? [] : nodeLines(lines.actions, verb, running.join(' '));
   return [
     lines.record('create', recordVolume(snapshot)),
-    ...each('pause'),
+    ...linesForRunning('pause'),
     ...nodes.flatMap((node) => [
-      ...volumesOf(node).map((volume) => lines.copyVolume(volume, savedVolume(volume, snapshot), image)),
+      ...listVolumes(node).map((volume) => lines.copyVolume(volume, savedVolume(volume, snapshot), image)),
       lines.saveDisk(node, snapshot),
     ]),
-    ...each('resume'),
+    ...linesForRunning('resume'),
   ];
 }
 
-const volumesOf = ({ labels }: FoundNode): readonly string[] => JSON.parse(labels[label.volumes] ?? '[]') as string[];
+const listVolumes = ({ labels }: FoundNode): readonly string[] => JSON.parse(labels[label.volumes] ?? '[]') as string[];
 
-/** The record of a snapshot of all nodes. */
+/** Builds the record that is stored with a snapshot of all nodes. */
 export function recordOf({ recipe, ...lab }: LabWithRecipe, takenAt: number): SnapshotRecord {
   const { request, found, view } = lab;
-  // Pretend that no node was ever started: the plan of a deploy then creates all nodes, with their networks and
-  // volumes.
+  // Pretend that no node was ever started. The deploy plan then creates all nodes, and so yields the specifications of
+  // the nodes, networks and volumes.
   const unstarted = found.nodes.map((node) => ({ ...node, state: 'created' as const }));
   const plan = recipe.deploy({ ...lab, image: '', found: { ...found, nodes: unstarted }, view: null });
-  // A recipe that is a folder needs no approval in the labs of the user, also after they were destroyed.
+  // Preserve the owner label: a recipe folder needs no approval in the user's own labs, even after they were destroyed.
   const owner = ownerOf(found).owner?.name;
   const withOwner = (network: NetworkSpec) =>
     owner === undefined ? network : { ...network, labels: { ...network.labels, [label.owner]: owner } };
