@@ -11,26 +11,35 @@ import type { Recipe } from '../../../core/recipes/recipe.ts';
 import type { RunsDeps } from '../../../core/runs/deps.ts';
 import { readTrialLab, servingIn, usableNodes, type TrialLab } from '../trial-lab.ts';
 
-/** An experiment with its steps for one lab. */
+/** An experiment resolved for one lab: its concrete steps, and all validation errors (`mistakes`). */
 export interface FittedExperiment extends NamedExperiment {
   readonly steps: readonly ScheduleStep[];
   readonly mistakes: readonly Mistake[];
 }
 
-/** Draws the steps if they come from a seed, and adds the mistakes that depend on the lab. */
+/**
+ * Resolves an experiment for a lab: generates the steps if it only has a seed, and adds the validation errors that
+ * depend on the lab.
+ */
 export function fit(deps: RunsDeps, lab: TrialLab, named: NamedExperiment, force: boolean): FittedExperiment {
   const { engine } = deps;
-  const lacks: StepsLab['lacks'] = {
+  const unsupported: StepsLab['lacks'] = {
     pause: lackOf(engine, ['pause'])?.message ?? null,
   };
   const nodes = usableNodes({ nodes: lab.view.nodes.filter(({ auxiliary }) => auxiliary === undefined) });
   const { schedule } = named.experiment;
-  const drawnFor = { nodes, canPause: lacks.pause === null };
-  const steps = 'steps' in schedule ? schedule.steps : drawSteps(schedule.seed, schedule.faults, drawnFor);
-  return { ...named, steps, mistakes: [...named.mistakes, ...checkWithLab(steps, { ...lab, lacks, force })] };
+  const faultTargets = { nodes, canPause: unsupported.pause === null };
+  const steps = 'steps' in schedule ? schedule.steps : drawSteps(schedule.seed, schedule.faults, faultTargets);
+  return {
+    ...named,
+    steps,
+    mistakes: [...named.mistakes, ...checkWithLab(steps, { ...lab, lacks: unsupported, force })],
+  };
 }
 
-/** Whether the steps can make the data of one node replace that of another. */
+/**
+ * Whether the steps can overwrite one node's data with another's, through a destructive action or a manual failover.
+ */
 export function mayErase({ canary, info }: Recipe, steps: readonly ScheduleStep[]): boolean {
   const erases = (id: string) =>
     info.actions.some((one) => one.id === id && (hasForce(one) || one.loses !== undefined));
@@ -39,7 +48,11 @@ export function mayErase({ canary, info }: Recipe, steps: readonly ScheduleStep[
   );
 }
 
-/** What needs the user's consent is no mistake here, because they can still give it. @throws LabError 'input/*' */
+/**
+ * Returns what an experiment would do in a lab, without changing it. Steps that need `--force` are not reported as
+ * errors, because the user can still give it.
+ * @throws LabError 'input/*'
+ */
 export async function previewExperiment(
   deps: RunsDeps,
   name: string,
@@ -63,7 +76,7 @@ export async function previewExperiment(
   };
 }
 
-/** The experiments of Quorate that can run in a lab. */
+/** Lists the built-in experiments that can run in a lab. */
 export async function fittingExperiments(deps: RunsDeps, name: string): Promise<readonly ExperimentCard[]> {
   const lab = await readTrialLab(deps, name);
   return (await readShipped()).filter((named) => fit(deps, lab, named, false).mistakes.length === 0).map(cardOf);

@@ -7,50 +7,53 @@ import type { ReadBack } from '../clients/rows.ts';
 import { writtenIn } from '../trial-lab.ts';
 import { leftWords, type Trial } from '../trial.ts';
 
-/** How many points of one kind a lane of the plot has at most. It is not much wider in pixels. */
-const mostPoints = 600;
+/** The maximum number of points of one kind in a lane of the plot, which is roughly the plot's width in pixels. */
+const maxPlotPoints = 600;
 
-/** How far an experiment has come. */
+/** How far a running experiment has progressed. */
 export interface Progress {
-  /** When the clients began to write, and when they stopped. */
+  /** When the clients began to write; `stoppedAt` is when they stopped. Each is null until then. */
   at: Millis | null;
   stoppedAt: Millis | null;
   complete: boolean;
   read: ReadBack | null;
 }
 
-/** The view with every operation. */
+/** Builds an experiment's full report: its view, plus every write and read of every client. */
 export function reportOf(trial: Trial, fitted: FittedExperiment, progress: Progress): ExperimentReport {
-  return { ...viewOf(trial, fitted, progress), history: historyOf(trial, progress.at ?? 0) };
+  return { ...viewOf(trial, fitted, progress), history: collectClientHistories(trial, progress.at ?? 0) };
 }
 
-/** Checks the history so far. */
+/**
+ * Builds the view of a running or finished experiment, by checking the clients' history so far. The verdict is null
+ * until the rows have been read, and the plot's points are downsampled.
+ */
 export function viewOf(trial: Trial, { name, experiment }: FittedExperiment, progress: Progress): ExperimentView {
   const { at, stoppedAt, complete, read } = progress;
   const { request, view } = trial.lab;
-  const duration = at === null ? 0 : (stoppedAt ?? Date.now()) - at;
-  const history = historyOf(trial, at ?? 0);
+  const durationMs = at === null ? 0 : (stoppedAt ?? Date.now()) - at;
+  const history = collectClientHistories(trial, at ?? 0);
   const final = read !== null && 'found' in read ? read : null;
-  const found =
+  const rowsByNode =
     final &&
     new Map(trial.clients.onNodes.map(({ node, series }) => [node, final.found.get(series) ?? new Set<number>()]));
-  const checked = checkHistory(history, found, duration);
-  const unknown = read !== null && 'why' in read ? read.why : 'No write was acknowledged.';
-  const slot = (ms: number) => Math.floor((ms / Math.max(duration, 1)) * mostPoints);
+  const checked = checkHistory(history, rowsByNode, durationMs);
+  const unknownReason = read !== null && 'why' in read ? read.why : 'No write was acknowledged.';
+  const toPlotSlot = (ms: number) => Math.floor((ms / Math.max(durationMs, 1)) * maxPlotPoints);
   return {
     id: trial.record.id,
     lab: trial.name,
     recipe: request.recipe,
-    settings: settingsOf(trial),
+    settings: listNonDefaultSettings(trial),
     name,
     title: experiment.title,
     ...('seed' in experiment.schedule ? { seed: experiment.schedule.seed } : {}),
     description: experiment.description,
     database: writtenIn(trial.lab, view)?.title ?? '',
     at,
-    duration,
+    duration: durationMs,
     verdict: read === null ? null : checked.verdict,
-    why: read !== null && checked.verdict === 'unknown' ? unknown : null,
+    why: read !== null && checked.verdict === 'unknown' ? unknownReason : null,
     complete,
     faults: trial.timeline.spans(at ?? 0),
     writes: checked.writes,
@@ -61,36 +64,37 @@ export function viewOf(trial: Trial, { name, experiment }: FittedExperiment, pro
       return { ...summary, server: client?.server.remote.address ?? '', why: client?.history.why ?? null };
     }),
     readFrom: final === null ? [] : [final.node],
-    points: largest(checked.points, ({ node, result, ms }) => `${node} ${result} ${slot(ms)}`, 'took'),
-    stale: largest(checked.stale, ({ node, ms }) => `${node} ${slot(ms)}`, 'age'),
+    points: keepLargestPerKey(checked.points, ({ node, result, ms }) => `${node} ${result} ${toPlotSlot(ms)}`, 'took'),
+    stale: keepLargestPerKey(checked.stale, ({ node, ms }) => `${node} ${toPlotSlot(ms)}`, 'age'),
     left: trial.left.map(leftWords),
   };
 }
 
-const historyOf = ({ clients }: Trial, origin: Millis) => clients.onNodes.map((client) => client.report(origin));
+const collectClientHistories = ({ clients }: Trial, originAt: Millis) =>
+  clients.onNodes.map((client) => client.report(originAt));
 
-/** What sets the lab apart from others of its recipe, at the beginning. */
-function settingsOf(trial: Trial): readonly string[] {
+/** Lists what distinguished the lab from its recipe's defaults at the start of the experiment. */
+function listNonDefaultSettings(trial: Trial): readonly string[] {
   const { request, recipe, view, canary } = trial.lab;
   const database = writtenIn(trial.lab, view);
   const settings = { ...request.settings, ...(database && canary.settingsNow?.(database)) };
-  const changed = recipe.info.parameters.flatMap(({ key, type, default: usual }) =>
-    // A text can be a whole file, or a secret.
-    (settings[key] ?? usual) === usual || type === 'text' ? [] : [`${key}=${settings[key]}`],
+  const changed = recipe.info.parameters.flatMap(({ key, type, default: defaultValue }) =>
+    // Text parameters are left out, because their value can be a whole file or a secret.
+    (settings[key] ?? defaultValue) === defaultValue || type === 'text' ? [] : [`${key}=${settings[key]}`],
   );
   return [...changed, ...(labLinks(view).length === 0 ? [] : ['bad links'])];
 }
 
-/** Of all items with the same key, the one with the largest value. */
-function largest<K extends string, T extends Record<K, number>>(
+/** Returns, for each key, the item with the largest `value` field. */
+function keepLargestPerKey<K extends string, T extends Record<K, number>>(
   items: readonly T[],
-  keyOf: (item: T) => string,
+  getKey: (item: T) => string,
   value: K,
 ) {
-  const kept = new Map<string, T>();
+  const largestByKey = new Map<string, T>();
   for (const item of items) {
-    const key = keyOf(item);
-    if (item[value] > (kept.get(key)?.[value] ?? -1)) kept.set(key, item);
+    const key = getKey(item);
+    if (item[value] > (largestByKey.get(key)?.[value] ?? -1)) largestByKey.set(key, item);
   }
-  return [...kept.values()];
+  return [...largestByKey.values()];
 }

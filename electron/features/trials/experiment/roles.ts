@@ -8,23 +8,29 @@ import type { Stage } from '../stage.ts';
 import { sidesIn } from '../faults/takeover.ts';
 import type { Trial } from '../trial.ts';
 
-/** How long a step waits for a node with the role that it names, in ms. An election can take half of that. */
-const roleLimit = 60_000;
+/** How long a step waits for a node to have the role that it names. An election can take half of that. */
+const roleTimeoutMs = 60_000;
 
-/** Finds the nodes that the steps of a schedule mean. */
+/**
+ * Resolves the nodes of an experiment's steps, which can be node names, roles such as `leader`, or aliases that earlier
+ * steps defined with `as`.
+ */
 export class Roles {
-  readonly #named = new Map<string, string>();
+  readonly #aliases = new Map<string, string>();
 
   constructor(
     private readonly stage: Stage,
     private readonly trial: Trial,
   ) {}
 
-  /** The names of a step's nodes, by their roles now. @throws LabError 'step/timeout' if no node gets a role */
+  /**
+   * Returns the names of a step's nodes according to the current roles, and records the step's alias.
+   * @throws LabError 'step/timeout' if no node gets a role
+   */
   async nodesOf(step: ScheduleStep, task: Task): Promise<readonly string[]> {
     const { stage, trial } = this;
-    const words = step.nodes.map((word) => this.#named.get(word) ?? word);
-    let nodes = words;
+    const selectors = step.nodes.map((selector) => this.#aliases.get(selector) ?? selector);
+    let nodes = selectors;
     const unmet = (view: LabView) => {
       const context = {
         database: trial.lab.canary.database,
@@ -32,19 +38,19 @@ export class Roles {
         inSplit: trial.leaderIn(view),
       };
       try {
-        nodes = resolveNodes(view, words, context).map(({ node }) => node);
+        nodes = resolveNodes(view, selectors, context).map(({ node }) => node);
         return null;
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         return error.message;
       }
     };
-    if (words.some((word) => roleOf(word, trial.lab.recipe.info.databases) !== undefined)) {
-      // Otherwise the view could be from before the previous fault.
-      const why = unmet(await stage.look()) && (await stage.waitFor(task, roleLimit, unmet));
-      if (why !== null) throw new LabError('step/timeout', `After ${roleLimit / 1000} s: ${why}`);
+    if (selectors.some((selector) => roleOf(selector, trial.lab.recipe.info.databases) !== undefined)) {
+      // Inspect the lab first, because the cached view could be from before the previous fault.
+      const unmetReason = unmet(await stage.look()) && (await stage.waitFor(task, roleTimeoutMs, unmet));
+      if (unmetReason !== null) throw new LabError('step/timeout', `After ${roleTimeoutMs / 1000} s: ${unmetReason}`);
     }
-    if (step.as !== undefined && nodes[0] !== undefined) this.#named.set(step.as, nodes[0]);
+    if (step.as !== undefined && nodes[0] !== undefined) this.#aliases.set(step.as, nodes[0]);
     return nodes;
   }
 }

@@ -16,60 +16,63 @@ import { nodeOrRole } from '../../../../shared/text/link-words.ts';
 
 type LinkStep = Extract<ScheduleStep, { kind: 'link' | 'partition' }>;
 
-interface StepParts {
+interface StepRunnerDependencies {
   readonly actions: Actions;
   readonly takeover: Takeover;
   readonly disks: Disks;
-  /** Whether the user accepts that their data is erased. */
+  /** Whether the user accepts that their data may be erased. */
   readonly force: boolean;
-  /** The guard in front of the end of faults. */
+  /** Waits until faults can be ended without losing the user's data. Called before each step that ends faults. */
   readonly whenSafe: (ending?: Ending) => Promise<void>;
-  /** Whether a wait should show what the clients have written meanwhile. */
+  /** Whether the experiment's cached view has expired, so that a wait should refresh it to show the latest writes. */
   readonly isViewOld: () => boolean;
 }
 
-/** Runs the steps of an experiment's file. */
+/**
+ * Executes the steps of an experiment's schedule (wait, node, link and disk faults, actions, failover, recovery), each
+ * as a visible step of the run.
+ */
 export class Steps {
   readonly #roles: Roles;
 
   constructor(
     private readonly stage: Stage,
     private readonly trial: Trial,
-    private readonly parts: StepParts,
+    private readonly parts: StepRunnerDependencies,
   ) {
     this.#roles = new Roles(stage, trial);
   }
 
-  /** @throws LabError */
+  /** Executes one step. @throws LabError */
   async run(step: ScheduleStep): Promise<void> {
     const { stage, trial, parts } = this;
     const title = stepWords(step, trial.lab.recipe.info.actions);
-    const named = async <S extends ScheduleStep>(own: S, task: Task): Promise<S> => {
-      const nodes = await this.#roles.nodesOf(own, task);
-      if (nodes.join() !== own.nodes.join()) task.note(listed(nodes));
-      return { ...own, nodes };
+    const withResolvedNodes = async <S extends ScheduleStep>(unresolved: S, task: Task): Promise<S> => {
+      const nodes = await this.#roles.nodesOf(unresolved, task);
+      if (nodes.join() !== unresolved.nodes.join()) task.note(listed(nodes));
+      return { ...unresolved, nodes };
     };
     switch (step.kind) {
       case 'wait':
         return stage.work('wait', title, (task) => this.#wait(task, step.ms));
       case 'node':
         return stage.work(step.action, title, async (task, onCommand) => {
-          const { nodes } = await named(step, task);
+          const { nodes } = await withResolvedNodes(step, task);
           if (isWayBack(step.action)) await parts.whenSafe({ nodes });
           await trial.faults.onNodes(nodes, step.action, onCommand);
         });
       case 'link':
       case 'partition':
         return stage.work(step.kind, title, async (task, onCommand) =>
-          this.#onLinks(await named(step, task), onCommand),
+          this.#injectLinkFault(await withResolvedNodes(step, task), onCommand),
         );
       case 'action': {
-        const { nodes } = await stage.work('do', title, (task) => named(step, task));
+        const { nodes } = await stage.work('do', title, (task) => withResolvedNodes(step, task));
         return parts.actions.run({ action: step.action, node: nodes[0], settings: step.settings });
       }
       case 'disk': {
         const { nodes } = await stage.work('disk', `Find ${listed(step.nodes.map(nodeOrRole))}`, (task) =>
-          named(step, task),
+          withResolvedNodes(step, task),
         );
         return parts.disks.break(nodes, step.fault, parts.force);
       }
@@ -88,13 +91,18 @@ export class Steps {
     }
   }
 
-  /** As an operator would, it keeps the clients away from an old primary until that follows the new one. */
+  /**
+   * Ends all faults and repairs a split brain. As an administrator would, it pauses the clients of an old primary until
+   * that follows the new one.
+   */
   async #recover(title: string): Promise<void> {
     const { stage, trial } = this;
     const { takeover } = this.parts;
     const { leaders } = trial.record;
-    const held = trial.clients.onNodes.filter(({ node }) => leaders.includes(node) && node !== leaders.at(-1));
-    for (const client of held) client.isHeld = true;
+    const oldPrimaryClients = trial.clients.onNodes.filter(
+      ({ node }) => leaders.includes(node) && node !== leaders.at(-1),
+    );
+    for (const client of oldPrimaryClients) client.isHeld = true;
     await this.parts.disks.heal();
     await takeover.startServers();
     await stage.work('recover', title, async (_task, onCommand) => {
@@ -104,27 +112,30 @@ export class Steps {
     await this.parts.disks.replaceWiped();
     await takeover.settle();
     await takeover.reunite();
-    for (const client of held) client.isHeld = false;
+    for (const client of oldPrimaryClients) client.isHeld = false;
   }
 
-  async #wait(task: Task, ms: number): Promise<void> {
+  async #wait(task: Task, durationMs: number): Promise<void> {
     const { changes } = this.trial.clients;
-    const wake = setTimeout(() => changes.notify(), ms);
-    const show = () => {
+    const wakeTimer = setTimeout(() => changes.notify(), durationMs);
+    const refreshView = () => {
       if (this.parts.isViewOld()) task.changed();
       return false;
     };
-    await changes.within(task, ms, show).finally(() => clearTimeout(wake));
+    await changes.within(task, durationMs, refreshView).finally(() => clearTimeout(wakeTimer));
   }
 
-  /** @param step with the names of its nodes */
-  async #onLinks(step: LinkStep, onCommand: OnCommand): Promise<void> {
+  /**
+   * Applies a link fault or a partition, and records it in the timeline.
+   * @param step with its nodes already resolved to names
+   */
+  async #injectLinkFault(step: LinkStep, onCommand: OnCommand): Promise<void> {
     const { deps, name, timeline } = this.trial;
-    const before = (await editLinks(deps, name, (now) => now)).links;
-    timeline.onLinks(await this.#change(step, onCommand), { title: stepWords(step, []), before });
+    const before = (await editLinks(deps, name, (currentLinks) => currentLinks)).links;
+    timeline.onLinks(await this.#applyLinkStep(step, onCommand), { title: stepWords(step, []), before });
   }
 
-  #change(step: LinkStep, onCommand: OnCommand): Promise<LinksChanged> {
+  #applyLinkStep(step: LinkStep, onCommand: OnCommand): Promise<LinksChanged> {
     const { deps, name: lab, record } = this.trial;
     const options: LinkOptions = { onCommand, check: (links) => this.parts.whenSafe({ nodes: [], links }) };
     if (step.kind === 'partition')

@@ -8,15 +8,15 @@ import type { NamedExperiment } from './file/sources.ts';
 const wait: ScheduleStep = { kind: 'wait', ms: 2000, nodes: [] };
 
 /**
- * The upgrade of a whole lab as an experiment, which measures how long writes stop and counts those that are lost.
- * @param asked its settings are only those that the user has given, and apply to each node
+ * Builds the rolling upgrade of a whole lab as an experiment, so that it measures the downtime and counts lost writes.
+ * @param request its settings are only those that the user gave explicitly, and apply to each node
  * @throws LabError 'input/invalid' if there is nothing to upgrade
  */
-export function upgradeExperiment(versions: Versions, asked: ActionRequest): NamedExperiment {
-  const upgrades = upgradeOrder(versions, asked).map(({ node, settings }): ScheduleStep => ({
+export function upgradeExperiment(versions: Versions, request: ActionRequest): NamedExperiment {
+  const upgrades = upgradeOrder(versions, request).map(({ node, settings }): ScheduleStep => ({
     kind: 'action',
     action: upgradeId,
-    settings: { ...asked.settings, ...settings },
+    settings: { ...request.settings, ...settings },
     nodes: [node],
   }));
   const { product, previous, current } = versions;

@@ -11,18 +11,19 @@ import { commandsStep } from '../../../core/recipes/commands.ts';
 import type { Step } from '../../../core/steps/step.ts';
 import { whyNot } from '../changes.ts';
 
-/** Plans an action of the recipe for the lab as it is now. @throws LabError 'input/*' */
-export type PlanAction = (asked: ActionInput) => Promise<Pick<RunPlan, 'title' | 'steps'>>;
+/** Plans an action of the recipe for the lab's current state. @throws LabError 'input/*' */
+export type PlanAction = (input: ActionInput) => Promise<Pick<RunPlan, 'title' | 'steps'>>;
 
-/** The copies that an action replaces, and the node whose copy it keeps. */
+/** The nodes whose replicas an action overwrites, and the node whose replica survives. */
 export interface Replaced {
   readonly nodes: readonly string[];
   readonly keeper: string | null;
 }
 
 /**
- * Runs actions of the recipe. They may erase the clients' rows, but other data only with the user's consent
- * (docs/headline.md).
+ * Runs a recipe's actions (promote, follow and so on) during a trial. An action may erase the test clients' rows, but
+ * other data only with the user's consent (docs/headline.md). If only test rows are at risk, the action is run with
+ * `force`, since its own guard cannot tell them from the user's data.
  */
 export class Actions {
   constructor(
@@ -33,32 +34,33 @@ export class Actions {
   ) {}
 
   /**
-   * @param replaced if it is known; otherwise any running node can be among them
+   * Runs an action, after checking the user's data if the action can overwrite replicas.
+   * @param replaced the affected replicas, if known; otherwise any running node is assumed to be affected
    * @throws LabError of the action; 'input/invalid' if it would erase the user's data
    */
-  async run(asked: ActionInput, replaced?: Replaced): Promise<void> {
+  async run(input: ActionInput, replaced?: Replaced): Promise<void> {
     const { lab } = this.trial;
-    const info = lab.recipe.info.actions.find(({ id }) => id === asked.action);
-    const refusesItself = info !== undefined && hasForce(info);
-    if (!refusesItself && lab.canary.byHand?.replaceCopies.includes(asked.action) !== true)
-      return this.runAsItIs(asked);
-    const held = refusesItself && !this.force && info.repairs === 'old primary' ? await this.#hold(asked.node) : [];
+    const info = lab.recipe.info.actions.find(({ id }) => id === input.action);
+    const hasOwnGuard = info !== undefined && hasForce(info);
+    if (!hasOwnGuard && lab.canary.byHand?.replaceCopies.includes(input.action) !== true) return this.runAsItIs(input);
+    const releaseSteps =
+      hasOwnGuard && !this.force && info.repairs === 'old primary' ? await this.#blockWrites(input.node) : [];
     try {
-      await this.#runChecked(asked, refusesItself, replaced);
+      await this.#runChecked(input, hasOwnGuard, replaced);
     } catch (error) {
-      // A server that the action has left stopped cannot be asked. The failed step shows that, and the first error is
-      // the cause.
-      await whyNot(this.stage.run(held, { whole: true }));
+      // Unblocking writes fails if the action has left the server stopped. The failed step shows that, and the first
+      // error is the one to report.
+      await whyNot(this.stage.run(releaseSteps, { whole: true }));
       throw error;
     }
   }
 
   /**
-   * With `force`, an action also erases what arrives after {@link OwnData} has looked. So an old primary refuses writes
-   * from now on.
-   * @returns the steps that end this
+   * Makes the old primary of a split brain refuse writes, because a forced action would also erase writes that arrive
+   * after {@link UserDataChecker} has compared the data.
+   * @returns the steps that make it accept writes again
    */
-  async #hold(node: string | undefined): Promise<readonly Step[]> {
+  async #blockWrites(node: string | undefined): Promise<readonly Step[]> {
     const { stage, trial } = this;
     const commands = node === undefined ? undefined : trial.lab.canary.byHand?.holdWrites?.(node);
     const view = await stage.look();
@@ -69,50 +71,54 @@ export class Actions {
     return [commandsStep('release', `Accept writes on ${node} again`, [commands.release])];
   }
 
-  /** @param refusesItself the action has the setting `force` */
-  async #runChecked(asked: ActionInput, refusesItself: boolean, replaced: Replaced | undefined): Promise<void> {
+  /**
+   * Runs an action if the user's data is safe. Otherwise refuses, or leaves the decision to the action's own guard.
+   * @param hasOwnGuard whether the action has the setting `force`
+   */
+  async #runChecked(input: ActionInput, hasOwnGuard: boolean, replaced: Replaced | undefined): Promise<void> {
     const { name } = this.trial;
-    const why = this.force ? null : await this.#atStake(asked, replaced);
-    if (why !== null && !refusesItself) {
-      const { action, node, settings = {} } = asked;
+    const risk = this.force ? null : await this.#describeDataAtRisk(input, replaced);
+    if (risk !== null && !hasOwnGuard) {
+      const { action, node, settings = {} } = input;
       const command = quoted(name, { do: 'action', action, settings, ...(node === undefined ? {} : { node }) });
-      throw new LabError('input/invalid', `Data could be lost. ${why}`, { fix: `To give them up: ${command}` });
+      throw new LabError('input/invalid', `Data could be lost. ${risk}`, { fix: `To give them up: ${command}` });
     }
-    const forced = why === null && refusesItself ? { [forceParameter.key]: true } : {};
-    await this.runAsItIs({ ...asked, settings: { ...forced, ...asked.settings } });
+    const forced = risk === null && hasOwnGuard ? { [forceParameter.key]: true } : {};
+    await this.runAsItIs({ ...input, settings: { ...forced, ...input.settings } });
   }
 
   /**
-   * Never adds `force`. A cancel waits for its end, so that no server is left stopped.
+   * Runs an action without checking data, and never adds `force`. A cancellation waits for its end, so that no server
+   * is left stopped.
    * @throws LabError of the action
    */
-  async runAsItIs(asked: ActionInput): Promise<void> {
+  async runAsItIs(input: ActionInput): Promise<void> {
     const { stage, trial } = this;
-    const { title, steps } = await this.plan(asked);
-    const { node = null } = asked;
-    if (node !== null && asked.action === trial.lab.canary.byHand?.promote)
+    const { title, steps } = await this.plan(input);
+    const { node = null } = input;
+    if (node !== null && input.action === trial.lab.canary.byHand?.promote)
       await trial.note({ leaders: [...trial.record.leaders, node] });
     await trial.timeline.during(title, node, () => stage.run(steps, { whole: true }));
     if (steps.some(({ kind }) => kind === 'nodes')) await trial.followContainers();
   }
 
-  async #atStake(asked: ActionInput, replaced: Replaced | undefined): Promise<string | null> {
+  async #describeDataAtRisk(input: ActionInput, replaced: Replaced | undefined): Promise<string | null> {
     const { stage, trial } = this;
     const digest = trial.lab.canary.byHand?.digest;
     if (digest === undefined) return 'The data of this recipe cannot be compared.';
-    const { nodes, keeper } = replaced ?? (await this.#mayReplace(asked));
-    return new OwnData(stage, trial, digest).atStake(nodes, keeper);
+    const { nodes, keeper: survivor } = replaced ?? (await this.#inferReplacedReplicas(input));
+    return new OwnData(stage, trial, digest).atStake(nodes, survivor);
   }
 
-  async #mayReplace({ action, node }: ActionInput): Promise<Replaced> {
+  async #inferReplacedReplicas({ action, node }: ActionInput): Promise<Replaced> {
     const { stage, trial } = this;
     const view = await stage.look();
     const info = trial.lab.recipe.info.actions.find(({ id }) => id === action);
     if (info?.repairs === 'old primary' && node !== undefined) {
-      const [keeper = null, another] = trial.leadersIn(view).filter((one) => one !== node);
-      return { nodes: [node], keeper: another === undefined ? keeper : null };
+      const [survivor = null, secondRival] = trial.leadersIn(view).filter((one) => one !== node);
+      return { nodes: [node], keeper: secondRival === undefined ? survivor : null };
     }
-    // Commands also reach a node that is disconnected, and one that the user has brought back meanwhile.
+    // Include disconnected nodes, which commands still reach, and nodes that the user has brought back meanwhile.
     const running = usableNodes({ nodes: view.nodes.map((one) => ({ ...one, cut: false })) });
     if (action !== trial.lab.canary.byHand?.promote) return { nodes: running, keeper: null };
     return { nodes: running.filter((one) => one !== node), keeper: node ?? null };

@@ -6,10 +6,13 @@ import type { RunPlan } from '../../../core/runs/run-plan.ts';
 import type { Stage } from '../stage.ts';
 import type { Trial } from '../trial.ts';
 
-/** Plans the replacement of a node, for the lab as it is now. @throws LabError 'input/*' */
+/** Plans the replacement of a node, for the lab's current state. @throws LabError 'input/*' */
 export type PlanReplace = (node: string) => Promise<RunPlan>;
 
-/** Makes the faults of disks in a trial, and ends them. The end only needs the record, so another process can do it. */
+/**
+ * Injects and ends the disk faults of a trial. Ending them only needs the trial's stored record, so another process can
+ * do it after a crash.
+ */
 export class Disks {
   constructor(
     private readonly stage: Stage,
@@ -17,27 +20,31 @@ export class Disks {
     private readonly planReplace: PlanReplace,
   ) {}
 
-  /** @param force a wipe may erase the user's data @throws LabError */
+  /**
+   * Injects a disk fault on the nodes, after running its guards.
+   * @param force whether a wipe may erase the user's data
+   * @throws LabError
+   */
   async break(nodes: readonly string[], fault: DiskFault, force: boolean): Promise<void> {
     const { stage, trial } = this;
     const steps = await breakSteps(trial.deps, trial.name, { nodes, fault, force });
     const guards = steps.filter(({ kind }) => kind === 'procedure');
     await stage.run(guards);
-    // Each of them can end a server.
+    // Any disk fault can make a server exit, so record the nodes as broken.
     for (const node of nodes) await trial.faults.aimAt(node);
     const { disks = [], wiped = [] } = trial.record;
     if (fault.is === 'bad') await trial.note({ disks: [...disks, ...nodes] });
     if (fault.is === 'wipe') await trial.note({ wiped: [...wiped, ...nodes] });
-    const from = Date.now();
+    const startedAt = Date.now();
     await stage.run(
       steps.filter((step) => !guards.includes(step)),
       { whole: true },
     );
     for (const node of nodes)
-      trial.timeline.onNode(node, fault.is === 'power' ? 'kill' : fault.is, diskTitle(fault, node), from);
+      trial.timeline.onNode(node, fault.is === 'power' ? 'kill' : fault.is, diskTitle(fault, node), startedAt);
   }
 
-  /** Ends the faults that last. @throws LabError */
+  /** Ends the persistent disk faults (slow, full, errors). @throws LabError */
   async heal(): Promise<void> {
     const { stage, trial } = this;
     const { disks = [] } = trial.record;
@@ -49,7 +56,7 @@ export class Disks {
     await trial.note({ disks: [] });
   }
 
-  /** Replaces the nodes that were wiped. @throws LabError */
+  /** Replaces the nodes whose data was wiped. @throws LabError */
   async replaceWiped(): Promise<void> {
     const { stage, trial } = this;
     for (const node of new Set(trial.record.wiped)) {

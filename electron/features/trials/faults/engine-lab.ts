@@ -7,27 +7,30 @@ import type { RunsDeps } from '../../../core/runs/deps.ts';
 import type { Breakable } from './faults.ts';
 import type { Timeline } from './timeline.ts';
 
-/** Breaks a lab through its engine, and records when. A cancel never stops a fault halfway. */
+/**
+ * Returns the adapter through which a trial injects node and link faults with the lab's engine. It records each change
+ * in the timeline. A cancellation never stops a fault halfway.
+ */
 export const engineLab = (deps: RunsDeps, lab: string, timeline: Timeline): Breakable => ({
   putLinks: async (links, onCommand) => timeline.onLinks(await editLinks(deps, lab, () => links, { onCommand })),
   node: async (node) => {
-    const found = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
-    if (found === undefined) return null;
-    const addresses = [...labelledAddresses(found)].map(([network, address]) => ({
+    const container = (await deps.labs.find(lab)).nodes.find((one) => one.node === node);
+    if (container === undefined) return null;
+    const addresses = [...labelledAddresses(container)].map(([network, address]) => ({
       network,
       address,
-      connected: found.attached.some((one) => one.network === network),
+      connected: container.attached.some((one) => one.network === network),
     }));
     return {
-      state: found.state,
+      state: container.state,
       cut: addresses.some(({ connected }) => !connected),
       act: async (action, onCommand) => {
-        const from = Date.now();
-        const acting = actOnFound(deps, found, action);
-        for (const line of nodeLines(deps.engine.traits.lines.actions, action, found.name, addresses))
+        const startedAt = Date.now();
+        const acting = actOnFound(deps, container, action);
+        for (const line of nodeLines(deps.engine.traits.lines.actions, action, container.name, addresses))
           onCommand(line, acting);
         await acting;
-        timeline.onNode(node, action, `${nodeVerbs[action]} ${node}`, from);
+        timeline.onNode(node, action, `${nodeVerbs[action]} ${node}`, startedAt);
       },
     };
   },

@@ -6,33 +6,33 @@ import { allEnded } from '../../../lib/all-ended.ts';
 import type { OnCommand } from '../../../core/steps/step.ts';
 import type { TrialRecord } from '../open-trials.ts';
 
-/** A node as it is now. */
+/** A node's current state, and a way to kill, pause, disconnect or restore it. */
 export interface BreakableNode extends Pick<NodeView, 'state'> {
   readonly cut: boolean;
   act(action: NodeAction, onCommand: OnCommand): Promise<void>;
 }
 
-/** A lab, as far as faults need it. */
+/** The operations on a lab that injecting and ending faults needs. */
 export interface Breakable {
-  /** Null if it does not exist. */
+  /** Returns a node's current state, or null if it does not exist. */
   node(name: string): Promise<BreakableNode | null>;
-  /** Replaces all faults of links. */
+  /** Replaces all of the lab's link faults. */
   putLinks(links: readonly LabLink[], onCommand: OnCommand): Promise<void>;
 }
 
-type Noted = Pick<TrialRecord, 'broken' | 'links'>;
+type RecordedFaults = Pick<TrialRecord, 'broken' | 'links'>;
 
-/** Where each fault is noted before it is made. */
+/** The stored record to which each fault is added before it is injected. */
 export interface FaultNotes {
-  readonly record: Noted;
-  note(change: Partial<Noted>): Promise<void>;
+  readonly record: RecordedFaults;
+  note(change: Partial<RecordedFaults>): Promise<void>;
 }
 
-const unseen: OnCommand = () => undefined;
+const ignoreCommand: OnCommand = () => undefined;
 
 /**
- * Makes the faults of a trial, and ends them. The end goes by the notes and by what it finds, so another process can do
- * it, and do it twice.
+ * Injects the node and link faults of a trial, and ends them. Ending depends only on the stored record and the lab's
+ * current state, so it is idempotent, and another process can do it after a crash.
  */
 export class Faults {
   readonly #undos: (() => Promise<void>)[] = [];
@@ -42,58 +42,61 @@ export class Faults {
     private readonly notes: FaultNotes,
   ) {}
 
-  /** Whether {@link end} has anything to look at. */
+  /** Whether {@link end} has any fault to check. */
   get areNoted(): boolean {
     const { broken, links } = this.notes.record;
     return broken.length > 0 || links !== null || this.#undos.length > 0;
   }
 
   /**
-   * Notes that a node is about to be broken.
-   * @returns the node, so that the fault itself takes no time to prepare
+   * Records that a node is about to be broken.
+   * @returns the node, already looked up, so that the fault can be injected without delay
    * @throws LabError
    */
   async aimAt(node: string): Promise<BreakableNode> {
     const { broken } = this.notes.record;
     if (!broken.includes(node)) await this.notes.note({ broken: [...broken, node] });
-    const found = await this.lab.node(node);
-    if (found === null) throw new LabError('engine/not-found', `${node} does not exist.`);
-    return found;
+    const target = await this.lab.node(node);
+    if (target === null) throw new LabError('engine/not-found', `${node} does not exist.`);
+    return target;
   }
 
   /**
-   * Kills, pauses, starts etc. nodes at the same time.
-   * @throws LabError of the first that failed, after all have ended
+   * Applies an action (kill, pause, start and so on) to several nodes concurrently.
+   * @throws LabError of the first that failed, after all have finished
    */
-  async onNodes(nodes: readonly string[], action: NodeAction, onCommand = unseen): Promise<void> {
-    const aimed: BreakableNode[] = [];
-    for (const node of nodes) aimed.push(await this.aimAt(node));
-    await allEnded(aimed.map((node) => node.act(action, onCommand)));
+  async onNodes(nodes: readonly string[], action: NodeAction, onCommand = ignoreCommand): Promise<void> {
+    const targets: BreakableNode[] = [];
+    for (const node of nodes) targets.push(await this.aimAt(node));
+    await allEnded(targets.map((node) => node.act(action, onCommand)));
   }
 
   /**
-   * To be called before the first fault of a link.
-   * @param own the user's faults of links, which come back at each heal
+   * Records the link faults that exist before the trial. Call it before the trial's first link fault.
+   * @param existingLinks the user's link faults, which each {@link heal} restores
    */
-  async aimAtLinks(own: readonly LabLink[]): Promise<void> {
-    if (this.notes.record.links === null) await this.notes.note({ links: own });
+  async aimAtLinks(existingLinks: readonly LabLink[]): Promise<void> {
+    if (this.notes.record.links === null) await this.notes.note({ links: existingLinks });
   }
 
-  /** Adds the undo of a fault inside a node, e.g. of a stopped service. Only this process knows it. */
+  /**
+   * Registers the undo of a fault inside a node, e.g. of a stopped service. It is not stored, so only this process can
+   * run it.
+   */
   undoneBy(undo: () => Promise<void>): void {
     this.#undos.push(undo);
   }
 
-  /** Puts the links back as they were before the trial. */
-  async heal(onCommand = unseen): Promise<void> {
+  /** Restores the link faults from before the trial, except those that have expired. */
+  async heal(onCommand = ignoreCommand): Promise<void> {
     const links = this.notes.record.links?.filter(({ until }) => until === undefined || until > Date.now());
     if (links !== undefined) await this.lab.putLinks(links, onCommand);
   }
 
   /** Ends all faults. @throws LabError of the first that failed, after all were tried */
-  async end(onCommand = unseen): Promise<void> {
+  async end(onCommand = ignoreCommand): Promise<void> {
     const healing = this.heal(onCommand);
-    // A node that starts gets its faults of links again.
+    // Heal the links first, because a node that starts has its link faults applied again.
     await Promise.allSettled([healing]);
     await allEnded([healing, ...this.notes.record.broken.map((node) => this.#bringBack(node, onCommand))]);
     for (let undo = this.#undos.pop(); undo !== undefined; undo = this.#undos.pop()) await undo();
@@ -103,7 +106,7 @@ export class Faults {
     const node = await this.lab.node(name);
     if (node === null) return;
     if (node.state === 'paused') await node.act('resume', onCommand);
-    // Its servers need their addresses when they start.
+    // Reconnect before starting, because the node's servers need their addresses when they start.
     if (node.cut) await node.act('reconnect', onCommand);
     if (node.state !== 'paused' && node.state !== 'running') await node.act('start', onCommand);
   }

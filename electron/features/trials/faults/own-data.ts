@@ -7,8 +7,9 @@ import type { Trial } from '../trial.ts';
 import type { Digest } from '../../../core/recipes/guard/copies.ts';
 
 /**
- * Tells whether replacing the copy on a node would cost anything but the clients' rows. It would not if the rest of its
- * data is what the first leader had passed on to all nodes, or is the same as on the node that replaces it.
+ * Determines whether overwriting a node's replica would lose anything but the test clients' rows. It would not if the
+ * digest of its other data equals the digest that all nodes had at the start of the trial, or the digest on the node
+ * that replaces it.
  */
 export class OwnData {
   constructor(
@@ -17,7 +18,10 @@ export class OwnData {
     private readonly digest: Digest,
   ) {}
 
-  /** The digest of the leader, or null. It only counts once each node is known to have the leader's data. */
+  /**
+   * Returns the digest of the user's data on the initial leader, or null if it is unreadable. It is only valid for the
+   * other nodes once they are known to have caught up.
+   */
   async read(): Promise<string | null> {
     const [leader = ''] = this.trial.record.leaders;
     let digest: string | null = null;
@@ -30,31 +34,39 @@ export class OwnData {
   }
 
   /**
-   * @param keeper the node whose data replaces theirs, if that is known
-   * @returns why data of the user may be lost, in a sentence; null if none is
+   * Checks whether overwriting the replicas on `nodes` may lose data of the user.
+   * @param survivor the node whose data replaces theirs, if that is known
+   * @returns the reason in a sentence, or null if nothing is at risk
    */
-  async atStake(nodes: readonly string[], keeper: string | null): Promise<string | null> {
-    const { digest: before } = this.trial.record;
-    const canHold = this.trial.lab.canary.byHand?.holdWrites !== undefined;
-    const unheld = canHold ? [] : this.trial.leadersIn(await this.stage.look()).filter((one) => nodes.includes(one));
-    let why: string | null = null;
+  async atStake(nodes: readonly string[], survivor: string | null): Promise<string | null> {
+    const { digest: initialDigest } = this.trial.record;
+    const canBlockWrites = this.trial.lab.canary.byHand?.holdWrites !== undefined;
+    const writableLeaders = canBlockWrites
+      ? []
+      : this.trial.leadersIn(await this.stage.look()).filter((one) => nodes.includes(one));
+    let reason: string | null = null;
     const compare = async (operator: Operator) => {
-      const judged = await Promise.all(
-        nodes.map((source) => hasOnlyTestRows(this.digest, operator, { source, keeper }, before)),
+      const onlyTestRows = await Promise.all(
+        nodes.map((source) => hasOnlyTestRows(this.digest, operator, { source, keeper: survivor }, initialDigest)),
       );
-      const changed = nodes.filter((_, at) => judged[at] === false);
-      const unknown = nodes.filter((_, at) => judged[at] === null || (judged[at] === false && before === null));
+      const changed = nodes.filter((_, index) => onlyTestRows[index] === false);
+      const unknown = nodes.filter(
+        (_, index) => onlyTestRows[index] === null || (onlyTestRows[index] === false && initialDigest === null),
+      );
       if (unknown.length > 0)
-        why = `It is unknown whether ${listed(unknown)} got other writes than those of the clients.`;
-      else if (changed.length > 0) why = `${listed(changed)} got other writes than those of the clients.`;
-      for (const source of unheld) {
+        reason = `It is unknown whether ${listed(unknown)} got other writes than those of the clients.`;
+      else if (changed.length > 0) reason = `${listed(changed)} got other writes than those of the clients.`;
+      // A leader whose writes cannot be blocked may still receive some after the comparison.
+      for (const source of writableLeaders) {
         const risk =
-          why === null && keeper !== null && (await whyStillAtRisk(this.digest, operator, { source, keeper }));
-        if (typeof risk === 'string') why = `${risk}.`;
+          reason === null &&
+          survivor !== null &&
+          (await whyStillAtRisk(this.digest, operator, { source, keeper: survivor }));
+        if (typeof risk === 'string') reason = `${risk}.`;
       }
-      return why ?? 'Only the rows of the clients.';
+      return reason ?? 'Only the rows of the clients.';
     };
     await this.stage.run([procedureStep('at-stake', `Check what was written to ${listed(nodes)}`, compare)]);
-    return why;
+    return reason;
   }
 }

@@ -15,17 +15,22 @@ import type { Trial } from '../trial.ts';
 import type { Stage } from '../stage.ts';
 import type { Disks } from './disks.ts';
 
-/** In ms: until a cluster has chosen another leader, and until all servers are back after the faults. */
-const limits = { election: 60_000, settle: 120_000 } as const;
+/** `election`: until a cluster has elected another leader. `settle`: until all servers are back after the faults. */
+const timeoutsMs = { election: 60_000, settle: 120_000 } as const;
 
-/** The nodes with a client that run and are connected, in groups that reach each other, the largest first. */
+/**
+ * Returns the sides of the current network partition, largest first: groups of running, connected client nodes that can
+ * reach each other.
+ */
 export function sidesIn({ record }: Trial, view: LabView): readonly (readonly string[])[] {
   const nodes = usableNodes(view).filter((node) => record.clients.includes(node));
   return sidesOf(labLinks(view), nodes).toSorted((a, b) => b.length - a.length);
 }
 
 /**
- * Does what an operator would do about the leader: replaces a lost one, and makes the old one follow when it is back.
+ * Acts as the administrator during an experiment: promotes a standby when the leader is lost, makes the old leader
+ * follow when it returns, and restores the lab at the end. For products with automatic failover, it only waits for
+ * them.
  */
 export class Takeover {
   constructor(
@@ -36,132 +41,144 @@ export class Takeover {
   ) {}
 
   /**
-   * Ends all faults, and makes all servers follow one leader, as a `TrialPlan.undo`. It needs nothing but the record.
+   * Ends all faults, and makes all servers follow one leader. It implements `TrialPlan.undo`, and needs nothing but the
+   * trial's stored record.
    */
   async undo(attempt: Attempt): Promise<boolean> {
     const { stage, trial } = this;
     if (!trial.record.hasBegun) return true;
     const areHealed = await attempt('Not all disks were healed', () => this.disks.heal());
     await attempt('A server did not start', () => this.startServers());
-    const hasEnded = await attempt('Not all faults were ended', async () => {
+    const areFaultsEnded = await attempt('Not all faults were ended', async () => {
       await stage.work('end', 'End all faults', (_task, onCommand) => trial.faults.end(onCommand));
       await this.disks.replaceWiped();
     });
     await attempt('The lab has not recovered', async () => {
-      const why = await this.settle();
-      if (why !== null) throw new LabError('step/timeout', why);
+      const unmetReason = await this.settle();
+      if (unmetReason !== null) throw new LabError('step/timeout', unmetReason);
     });
     await attempt('Not all servers follow one leader', async () => {
-      await this.#clearRivals();
+      await this.#removeRowsFromRivals();
       await this.reunite();
     });
-    return hasEnded && areHealed;
+    return areFaultsEnded && areHealed;
   }
 
-  /** Reaching the limit is a result, not an error. @throws LabError of the promotion */
+  /**
+   * Runs an experiment's `failover` step: promotes the best standby if the product fails over manually (`byHand`), and
+   * otherwise waits for writes. A timeout is a result, not an error.
+   * @throws LabError of the promotion
+   */
   async failover(title: string): Promise<void> {
     const { stage, trial } = this;
     const { byHand } = trial.lab.canary;
     if (byHand === undefined) return stage.work('failover', title, (task) => this.#awaitWrites(task));
-    const heirs = await stage.work('failover', title, (task) => this.#heirs(task));
+    const rankedNodes = await stage.work('failover', title, (task) => this.#rankCandidates(task));
     const view = await stage.look();
-    // A promotion also compares with a leader that is disconnected, to which its own client has gone on writing.
+    // The promotion's guard also compares with a disconnected leader, whose own client has continued to write. Those
+    // test rows must not block it, so run it with the data check that allows for them.
     const isCut = view.nodes.some(({ name, cut }) => cut === true && name === trial.leaderIn(view));
-    for (const node of heirs) {
+    for (const node of rankedNodes) {
       try {
-        const asked = { action: byHand.promote, node };
-        return await (isCut ? this.actions.run(asked) : this.actions.runAsItIs(asked));
+        const input = { action: byHand.promote, node };
+        return await (isCut ? this.actions.run(input) : this.actions.runAsItIs(input));
       } catch (error) {
-        // A standby can have received more than it shows. The promotion of another one is refused then.
-        if (node === heirs.at(-1) || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
+        // A standby can have received more data than it shows, in which case the guard refuses to promote another one.
+        // Try the next candidate.
+        if (node === rankedNodes.at(-1) || !(error instanceof LabError) || error.code !== 'input/invalid') throw error;
       }
     }
   }
 
   /**
-   * Starts the servers that a promotion has stopped, or a fault has killed. To be called before nodes are started,
-   * whose servers start by themselves.
+   * Starts the servers that a promotion has stopped, or a fault has killed. Call it before starting nodes, whose
+   * servers start by themselves.
    */
   async startServers(): Promise<void> {
     const { record, lab } = this.trial;
-    const touched = record.leaders.length > 1 ? record.clients : record.broken;
-    if (touched.length === 0 || lab.canary.startServer === undefined) return;
+    const affectedNodes = record.leaders.length > 1 ? record.clients : record.broken;
+    if (affectedNodes.length === 0 || lab.canary.startServer === undefined) return;
     const view = await this.stage.look();
-    const runs = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
+    const isRunning = (node: string) => view.nodes.some(({ name, state }) => name === node && state === 'running');
     const chains = (writtenIn(this.trial.lab, view)?.replicas ?? [])
-      .filter(({ node, kind }) => kind === 'stopped' && touched.includes(node) && runs(node))
+      .filter(({ node, kind }) => kind === 'stopped' && affectedNodes.includes(node) && isRunning(node))
       .flatMap(({ node }) => lab.canary.startServer?.(node) ?? [])
       .map((command) => [command]);
     if (chains.length > 0) await this.stage.run([commandsStep('servers', 'Start the stopped servers', chains)]);
   }
 
   /**
-   * Waits until all servers respond, and agree on a leader unless a person has to choose.
-   * @returns what is missing at the limit, or null
+   * Waits until all servers respond and agree on a leader. With manual failover, any leader is enough.
+   * @returns what is still missing on timeout, or null
    */
   settle(): Promise<string | null> {
     const { stage, trial } = this;
     const { database, byHand } = trial.lab.canary;
     const unmet = (view: LabView) => {
-      const silent = trial.record.clients.flatMap((node) => missingAfterRepair(view, database, node) ?? [])[0];
-      if (silent !== undefined) return silent;
+      const pendingRepair = trial.record.clients.flatMap((node) => missingAfterRepair(view, database, node) ?? [])[0];
+      if (pendingRepair !== undefined) return pendingRepair;
       if (byHand === undefined) return instability(view, database, null);
       return trial.leadersIn(view).length === 0 ? 'No server accepts writes.' : null;
     };
     return stage.work('settle', 'Wait until all servers are back', async (task) => {
       await stage.look();
-      return stage.waitFor(task, limits.settle, unmet);
+      return stage.waitFor(task, timeoutsMs.settle, unmet);
     });
   }
 
   /**
    * Makes every server follow the one that was promoted last.
-   * @throws LabError of an action, also if the user's data is at stake
+   * @throws LabError of an action, including its refusal if the user's data is at risk
    */
   async reunite(): Promise<void> {
     const { stage, trial } = this;
     const { byHand } = trial.lab.canary;
-    const done = new Set<string>();
+    const handledNodes = new Set<string>();
     while (byHand !== undefined) {
       const view = await stage.look();
-      const keeper = trial.leaderIn(view);
-      if (keeper === null) return;
-      const rivals = trial.leadersIn(view).filter((node) => node !== keeper);
-      const strays = (writtenIn(trial.lab, view)?.replicas ?? []).flatMap(({ node, answers, leads, sync }) =>
-        trial.record.leaders.length > 1 && answers && leads === false && sync?.node !== keeper ? [node] : [],
+      const survivor = trial.leaderIn(view);
+      if (survivor === null) return;
+      const rivals = trial.leadersIn(view).filter((node) => node !== survivor);
+      const strayFollowers = (writtenIn(trial.lab, view)?.replicas ?? []).flatMap(({ node, answers, leads, sync }) =>
+        trial.record.leaders.length > 1 && answers && leads === false && sync?.node !== survivor ? [node] : [],
       );
-      const node = [...rivals, ...strays].find((one) => !done.has(one) && trial.record.clients.includes(one));
+      const node = [...rivals, ...strayFollowers].find(
+        (one) => !handledNodes.has(one) && trial.record.clients.includes(one),
+      );
       if (node === undefined) return;
-      done.add(node);
+      handledNodes.add(node);
       const leads = rivals.includes(node);
-      await this.actions.run(byHand.follow(node, keeper, leads), { nodes: leads ? rivals : [node], keeper });
+      await this.actions.run(byHand.follow(node, survivor, leads), {
+        nodes: leads ? rivals : [node],
+        keeper: survivor,
+      });
     }
   }
 
   /**
-   * A repair can save the data of the side that loses in a file, which should not have the clients' rows. Those that
-   * stay are removed later.
+   * Removes the test rows from the losing leaders of a split brain, because the repair can save their data to a file,
+   * which should not contain them. Rows that remain are removed later.
    */
-  async #clearRivals(): Promise<void> {
+  async #removeRowsFromRivals(): Promise<void> {
     const { stage, trial } = this;
     const view = await stage.look();
-    const keeper = trial.leaderIn(view);
-    const rivals = trial.leadersIn(view).filter((node) => node !== keeper && trial.isTied(node));
-    if (keeper !== null && rivals.length > 0) await trial.rows.removeOn(toTheEnd, rivals, 0);
+    const survivor = trial.leaderIn(view);
+    const rivals = trial.leadersIn(view).filter((node) => node !== survivor && trial.isTied(node));
+    if (survivor !== null && rivals.length > 0) await trial.rows.removeOn(toTheEnd, rivals, 0);
   }
 
   /**
-   * The standbys of the largest side, those with most rows first. None if the leader is there, and no other side is as
-   * large.
+   * Returns the standbys to promote: those on the largest side without the leader, most test rows first. Returns none
+   * if the leader's side is larger than every other.
    */
-  async #heirs(task: Task): Promise<readonly string[]> {
+  async #rankCandidates(task: Task): Promise<readonly string[]> {
     const { stage, trial } = this;
     const view = await stage.look();
     const leader = trial.leaderIn(view) ?? '';
     const sides = sidesIn(trial, view);
-    const own = sides.find((side) => side.includes(leader)) ?? [];
-    const other = sides.find((side) => side !== own) ?? [];
-    if (own.length > other.length) {
+    const leaderSide = sides.find((side) => side.includes(leader)) ?? [];
+    const otherSide = sides.find((side) => side !== leaderSide) ?? [];
+    if (leaderSide.length > otherSide.length) {
       task.note(`${leader} still leads`);
       return [];
     }
@@ -169,42 +186,42 @@ export class Takeover {
       ({ answers, leads }) => answers && leads === false,
     );
     const candidates = trial.clients.onNodes.filter(
-      ({ node }) => other.includes(node) && standbys.some((one) => one.node === node),
+      ({ node }) => otherSide.includes(node) && standbys.some((one) => one.node === node),
     );
     const counted = candidates.map(async ({ node, server }) => {
-      const rows = await server.ask((connection) => connection.list()).catch(ifSilent);
-      const own = [...(rows ?? [])].filter(([series]) => ownerOf(series) === trial.record.id);
-      return { node, count: own.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
+      const rows = await server.ask((connection) => connection.list()).catch(ignoreLabError);
+      const trialSeries = [...(rows ?? [])].filter(([series]) => ownerOf(series) === trial.record.id);
+      return { node, count: trialSeries.reduce((sum, [, numbers]) => sum + numbers.size, 0) };
     });
-    const heirs = (await Promise.all(counted)).toSorted((a, b) => b.count - a.count).map(({ node }) => node);
-    const [best] = heirs;
+    const rankedNodes = (await Promise.all(counted)).toSorted((a, b) => b.count - a.count).map(({ node }) => node);
+    const [best] = rankedNodes;
     task.note(best === undefined ? 'no standby can take over' : `no standby there has more rows than ${best}`);
-    return heirs;
+    return rankedNodes;
   }
 
   async #awaitWrites(task: Task): Promise<void> {
     const { stage, trial } = this;
-    const since = Date.now();
+    const startedAt = Date.now();
     const [nodes = []] = sidesIn(trial, await stage.look());
     const clients = trial.clients.onNodes.filter(({ node }) => nodes.includes(node));
-    const limit = stage.limit(limits.election);
-    const writing = () =>
-      clients.filter(({ history }) => writesWork(history, since, Date.now())).map(({ node }) => node);
-    let able: readonly string[] = [];
-    await trial.clients.changes.within(task, limit, () => {
+    const timeoutMs = stage.limit(timeoutsMs.election);
+    const listWritingNodes = () =>
+      clients.filter(({ history }) => writesWork(history, startedAt, Date.now())).map(({ node }) => node);
+    let writingNodes: readonly string[] = [];
+    await trial.clients.changes.within(task, timeoutMs, () => {
       task.changed();
-      return (able = writing()).length > 0;
+      return (writingNodes = listWritingNodes()).length > 0;
     });
-    const can = `${listed(able)} can write`;
+    const successNote = `${listed(writingNodes)} can write`;
     task.note(
-      able.length > 0
-        ? can
-        : `no write within ${limit / 1000} s on ${nodes.length} ${plural(nodes.length, 'node', 'nodes')}`,
+      writingNodes.length > 0
+        ? successNote
+        : `no write within ${timeoutMs / 1000} s on ${nodes.length} ${plural(nodes.length, 'node', 'nodes')}`,
     );
   }
 }
 
-function ifSilent(error: unknown): null {
+function ignoreLabError(error: unknown): null {
   if (error instanceof LabError) return null;
   throw error;
 }

@@ -8,7 +8,7 @@ import type { NodeAction } from '../../../../shared/model/node-action.ts';
 type Cause = NodeAction | 'bad' | 'wipe';
 
 /** The faults that each action on a node ends. */
-const ends: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
+const faultsEndedBy: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
   start: ['kill', 'stop', 'pause'],
   restart: ['kill', 'stop'],
   resume: ['pause'],
@@ -17,42 +17,50 @@ const ends: Readonly<Partial<Record<Cause, readonly NodeAction[]>>> = {
   reconnect: ['cut'],
 };
 
-/** When the faults and actions of an experiment began and ended. */
+/** Records when each fault and action of an experiment began and ended, for the chart in its report. */
 export class Timeline {
   readonly #entries: { readonly span: FaultSpan; readonly cause: Cause | readonly LabLink[] | null }[] = [];
 
-  /** @param origin the moment from which the times count */
-  spans(origin: Millis): readonly FaultSpan[] {
-    const since = (time: Millis | null) => (time === null ? null : time - origin);
+  /** Returns the recorded spans. @param originAt the time to which their times are relative */
+  spans(originAt: Millis): readonly FaultSpan[] {
+    const toRelative = (time: Millis | null) => (time === null ? null : time - originAt);
     return this.#entries.map(({ span }) => ({
       ...span,
-      from: span.from - origin,
-      inPlace: since(span.inPlace),
-      to: since(span.to),
+      from: span.from - originAt,
+      inPlace: toRelative(span.inPlace),
+      to: toRelative(span.to),
     }));
   }
 
-  /** An action on a node has returned. @param from when it was started */
+  /**
+   * Records a completed action on a node. It ends the faults that the action undoes, and starts a span if the action is
+   * itself a new fault.
+   * @param from when the action was started
+   */
   onNode(node: string, action: Cause, title: string, from: Millis): void {
     const now = Date.now();
-    const open = this.#entries.filter(({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node);
-    for (const { span, cause } of open) if (ends[action]?.some((ended) => ended === cause)) span.to = now;
-    if (['start', 'resume', 'reconnect'].includes(action) || open.some(({ cause }) => cause === action)) return;
+    const ongoing = this.#entries.filter(
+      ({ span }) => span.kind === 'node' && span.to === null && span.nodes[0] === node,
+    );
+    for (const { span, cause } of ongoing) if (faultsEndedBy[action]?.some((ended) => ended === cause)) span.to = now;
+    if (['start', 'resume', 'reconnect'].includes(action) || ongoing.some(({ cause }) => cause === action)) return;
     const to = action === 'restart' ? now : null;
     this.#entries.push({ span: { kind: 'node', title, nodes: [node], from, inPlace: now, to }, cause: action });
   }
 
-  /** A fault of a disk is over. */
+  /** Records the end of a disk fault. */
   ended(node: string, fault: 'bad' | 'wipe'): void {
     for (const { span, cause } of this.#entries) if (cause === fault && span.nodes[0] === node) span.to ??= Date.now();
   }
 
   /**
-   * Links were changed. A fault lasts as long as one of its links does, since a later one can replace it.
-   * @param added the fault, unless links were only repaired
+   * Records a change of the link faults. A span stays open as long as one of its links is unchanged, since a later
+   * fault can replace some of them.
+   * @param added the new fault; absent if links were only repaired
    */
   onLinks({ links, startedAt, endedAt }: LinksChanged, added?: { title: string; before: readonly LabLink[] }): void {
-    const isAmong = (all: readonly LabLink[]) => (link: LabLink) => all.some((one) => isDeepStrictEqual(one, link));
+    const isAmong = (candidates: readonly LabLink[]) => (link: LabLink) =>
+      candidates.some((one) => isDeepStrictEqual(one, link));
     for (const { span, cause } of this.#entries)
       if (typeof cause === 'object' && cause?.some(isAmong(links)) === false) span.to ??= endedAt;
     const cause = added === undefined ? [] : links.filter((link) => !isAmong(added.before)(link));
@@ -62,7 +70,7 @@ export class Timeline {
     this.#entries.push({ span: { ...span }, cause });
   }
 
-  /** Records the time that an action of the recipe takes. */
+  /** Runs an action of the recipe, and records its span. */
   async during(title: string, node: string | null, work: () => Promise<void>): Promise<void> {
     const nodes = node === null ? [] : [node];
     const span: FaultSpan = { kind: 'action', title, nodes, from: Date.now(), inPlace: null, to: null };

@@ -4,14 +4,14 @@ import type { SkippedNode } from '../../../../shared/model/proof.ts';
 import { leaderOf } from '../checks/stable.ts';
 
 /**
- * The nodes that a test client can run on while others are killed, best first. Followers write over the network, as
- * other clients do. Members whose server does not respond, or that have none, come later, and last those that a cut
- * link keeps from the leader.
+ * Returns the nodes on which a proof's test client can run while the `killed` ones are down, best first. Followers come
+ * first, because they write over the network as other clients do. Then come the leader, members without a responding
+ * server, and last those that a cut link separates from the leader.
  */
 export function writersWithout(view: LabView, database: string, killed: readonly string[]): readonly string[] {
-  const written = view.databases.find(({ id }) => id === database);
-  const replicas = written?.replicas ?? [];
-  const leader = written === undefined ? null : leaderOf(written);
+  const writtenDatabase = view.databases.find(({ id }) => id === database);
+  const replicas = writtenDatabase?.replicas ?? [];
+  const leader = writtenDatabase === undefined ? null : leaderOf(writtenDatabase);
   const { reachedBy } = replicas.find(({ node }) => node === leader) ?? {};
   const rank = (name: string) => {
     if (name !== leader && reachedBy?.includes(name) === false) return 3;
@@ -29,9 +29,10 @@ export function writersWithout(view: LabView, database: string, killed: readonly
 }
 
 /**
- * The nodes to kill, in an order that keeps the lab as it is for as long as possible. The leader comes late, since its
- * kill moves the roles. Nodes with a problem come last, since their start can end it.
- * @param asked empty for all
+ * Returns the nodes that a proof kills one after another, and those that it skips. The order keeps the lab unchanged
+ * for as long as possible: the leader comes late, since killing it moves the roles, and nodes with a problem come last,
+ * since restarting them can end the problem.
+ * @param asked the nodes that the user named; empty for all
  * @param troubled nodes with a problem that the view may not show
  */
 export function chooseNodes(
@@ -39,26 +40,27 @@ export function chooseNodes(
   database: string,
   { asked, troubled }: { readonly asked: readonly string[]; readonly troubled: readonly string[] },
 ): { readonly nodes: readonly string[]; readonly skipped: readonly SkippedNode[] } {
-  const wanted = view.nodes.filter(({ name }) => asked.length === 0 || asked.includes(name));
-  const skipped = wanted.flatMap((node) => {
-    const why = whyNot(node, writersWithout(view, database, [node.name]));
+  const requestedNodes = view.nodes.filter(({ name }) => asked.length === 0 || asked.includes(name));
+  const skipped = requestedNodes.flatMap((node) => {
+    const why = findSkipReason(node, writersWithout(view, database, [node.name]));
     return why === null ? [] : [{ node: node.name, why }];
   });
-  const written = view.databases.find(({ id }) => id === database);
-  const leader = written === undefined ? null : leaderOf(written);
+  const writtenDatabase = view.databases.find(({ id }) => id === database);
+  const leader = writtenDatabase === undefined ? null : leaderOf(writtenDatabase);
   const replicas = view.databases.flatMap((one) => one.replicas);
   const hasProblem = (name: string) =>
     troubled.includes(name) ||
     view.warnings.some(({ node }) => node === name) ||
     replicas.some(({ node, kind, answers }) => node === name && kind !== 'none' && !answers);
   const rank = (name: string) => 2 * Number(hasProblem(name)) + Number(name === leader);
-  const nodes = wanted.map(({ name }) => name).filter((name) => !skipped.some(({ node }) => node === name));
+  const nodes = requestedNodes.map(({ name }) => name).filter((name) => !skipped.some(({ node }) => node === name));
   return { nodes: nodes.toSorted((a, b) => rank(a) - rank(b)), skipped };
 }
 
-function whyNot({ state, outside, auxiliary, entry }: NodeView, writers: readonly string[]): string | null {
+function findSkipReason({ state, outside, auxiliary, entry }: NodeView, writers: readonly string[]): string | null {
   if (state !== 'running') return state === 'paused' ? 'it is paused' : 'it is not running';
-  // The headline says nothing about these.
+  // The headline makes no claim about nodes outside the cluster, nor about auxiliary nodes that clients do not connect
+  // through.
   if (outside === true || (auxiliary !== undefined && entry !== true)) return 'it is not a member';
   return writers.length === 0 ? 'no other member is left to write from' : null;
 }

@@ -11,85 +11,104 @@ import { missingAfterSnapshotRestore, settledIn } from '../../../core/runs/snaps
 import { heldWords, type HeldDaemon } from './held-daemons.ts';
 import { headlineOf, predict } from '../checks/prediction.ts';
 
-/** A lab at one moment. */
+/**
+ * A lab at one moment, as a proof compares it before and after its kills: the view, and the daemons that are stopped or
+ * paused.
+ */
 export interface Seen {
   readonly view: LabView;
   readonly held: readonly HeldDaemon[];
 }
 
-/** Each database in both views. */
-const pairs = (before: LabView, now: LabView): readonly (readonly [DatabaseView, DatabaseView])[] =>
-  before.databases.flatMap((old) => now.databases.filter(({ id }) => id === old.id).map((one) => [old, one] as const));
+/** Pairs each database in the earlier view with the same one in the later view. */
+const pairDatabases = (before: LabView, after: LabView): readonly (readonly [DatabaseView, DatabaseView])[] =>
+  before.databases.flatMap((old) =>
+    after.databases.filter(({ id }) => id === old.id).map((one) => [old, one] as const),
+  );
 
 /**
- * A change that stays when the killed node is started again, in words. Null if there is none. A promoted copy can lack
- * rows of the user, and a vote stays where it went. A newly elected leader has all rows, and a restore would not bring
- * the old one back.
+ * Describes a change that restarting the killed node will not undo, so that the proof has to restore its snapshot. Null
+ * if there is none. A promotion counts, because the promoted replica can be missing rows of the user, and so does a
+ * vote that moved to another node. An election does not: the new leader has all rows, and a restore would not bring the
+ * old one back.
  */
-export function lastingChange(before: LabView, now: LabView): string | null {
-  for (const [old, database] of pairs(before, now)) {
-    const has = hasVotes(database) ? 'votes' : 'leads';
-    const isNew = (node: string) => old.replicas.some((replica) => replica.node === node && replica[has] === false);
-    const moved = database.replicas.find((replica) => replica.answers && replica[has] === true && isNew(replica.node));
+export function lastingChange(before: LabView, after: LabView): string | null {
+  for (const [old, database] of pairDatabases(before, after)) {
+    const roleFlag = hasVotes(database) ? 'votes' : 'leads';
+    const isNew = (node: string) =>
+      old.replicas.some((replica) => replica.node === node && replica[roleFlag] === false);
+    const moved = database.replicas.find(
+      (replica) => replica.answers && replica[roleFlag] === true && isNew(replica.node),
+    );
     if (moved !== undefined)
-      return `${moved.node} ${has === 'votes' ? 'got a vote in' : 'took over'} ${database.title}`;
+      return `${moved.node} ${roleFlag === 'votes' ? 'got a vote in' : 'took over'} ${database.title}`;
   }
   return null;
 }
 
-/** What worked before and does not work yet, in words. Null if there is nothing. */
-export function notWorkingYet(before: LabView, now: LabView): string | null {
-  const unsettled = missingAfterSnapshotRestore(settledIn(before), now);
+/** Describes something that worked before the kill and does not work yet. Null if there is nothing. */
+export function notWorkingYet(before: LabView, after: LabView): string | null {
+  const unsettled = missingAfterSnapshotRestore(settledIn(before), after);
   if (unsettled !== null) return unsettled;
-  for (const [old, database] of pairs(before, now))
+  for (const [old, database] of pairDatabases(before, after))
     if (followers(database).length < followers(old).length) return `not all copies of ${database.title} are in sync`;
-  const [was, is] = [headlineOf(before), headlineOf(now)];
+  const [oldHeadline, newHeadline] = [headlineOf(before), headlineOf(after)];
   const isWorse =
-    is.expendable.length < was.expendable.length || (predict(before, null).predicted && !predict(now, null).predicted);
-  return isWorse ? `the headline is "${is.text}"` : null;
+    newHeadline.expendable.length < oldHeadline.expendable.length ||
+    (predict(before, null).predicted && !predict(after, null).predicted);
+  return isWorse ? `the headline is "${newHeadline.text}"` : null;
 }
 
-/** Like {@link notWorkingYet}, but a new warning or a missing object counts, too, since a restore could mend it. */
-export function notBackYet(before: LabView, now: LabView): string | null {
-  const [warning] = onlyIn(now.warnings, before.warnings);
-  const missing = entitiesOf(before).find((old) => !entitiesOf(now).some((one) => isSame(old, one)));
+/**
+ * Like {@link describeRemainingOutage}, but a new warning or a missing entity counts too, since a restore could repair
+ * it.
+ */
+export function notBackYet(before: LabView, after: LabView): string | null {
+  const [warning] = subtractWarnings(after.warnings, before.warnings);
+  const missing = listEntities(before).find((old) => !listEntities(after).some((one) => isSame(old, one)));
   return (
-    notWorkingYet(before, now) ??
+    notWorkingYet(before, after) ??
     warning?.message.replace(/\.$/, '') ??
     (missing === undefined ? null : `the ${missing.kind} ${missing.name} is missing`)
   );
 }
 
-/** What differs between two moments, a sentence each. */
-export function differences(before: Seen, now: Seen): readonly string[] {
-  const [was, is] = [headlineOf(before.view).text, headlineOf(now.view).text];
-  const stillHeld = now.held.map(heldWords);
+/** Lists what differs in the lab between two moments, one sentence each, for the end of a proof. */
+export function differences(before: Seen, after: Seen): readonly string[] {
+  const [oldHeadline, newHeadline] = [headlineOf(before.view).text, headlineOf(after.view).text];
+  const stillHeld = after.held.map(heldWords);
   return [
-    ...(was === is ? [] : [`The headline is "${is}". It was "${was}".`]),
-    ...linkChanges(before.view, now.view),
+    ...(oldHeadline === newHeadline ? [] : [`The headline is "${newHeadline}". It was "${oldHeadline}".`]),
+    ...listLinkChanges(before.view, after.view),
     ...before.held
       .filter((daemon) => !stillHeld.includes(heldWords(daemon)))
       .map(({ node, name, state }) => `${name} on ${node} is no longer ${state}.`),
-    ...pairs(before.view, now.view).flatMap(([old, database]) => databaseChanges(old, database)),
-    ...entitiesOf(before.view).flatMap((old) => entityChanges(old, now.view)),
+    ...pairDatabases(before.view, after.view).flatMap(([old, database]) => listDatabaseChanges(old, database)),
+    ...listEntities(before.view).flatMap((old) => listEntityChanges(old, after.view)),
     ...Object.entries(before.view.config ?? {}).flatMap(([key, value]) => {
-      const { [key]: present = value } = now.view.config ?? {};
-      return present === value ? [] : [`${key} is ${present}. It was ${value}.`];
+      const { [key]: newValue = value } = after.view.config ?? {};
+      return newValue === value ? [] : [`${key} is ${newValue}. It was ${value}.`];
     }),
-    ...onlyIn(before.view.warnings, now.view.warnings).map(({ message }) => `This warning is gone: ${message}`),
-    ...onlyIn(now.view.warnings, before.view.warnings).map(({ message }) => `This warning is new: ${message}`),
+    ...subtractWarnings(before.view.warnings, after.view.warnings).map(
+      ({ message }) => `This warning is gone: ${message}`,
+    ),
+    ...subtractWarnings(after.view.warnings, before.view.warnings).map(
+      ({ message }) => `This warning is new: ${message}`,
+    ),
   ];
 }
 
-/** A fault that was set for some seconds ends during a proof, at the latest with a restore. */
-function linkChanges(before: LabView, now: LabView): readonly string[] {
-  const left = new Set(labLinks(now).map(linkWords));
-  const gone = [...new Set(labLinks(before).map(linkWords))].filter((words) => !left.has(words));
-  return gone.map((words) => `This fault of a link has ended: ${words}.`);
+/**
+ * Lists the link faults that have ended. A fault with a time limit ends during a proof, at the latest with a restore.
+ */
+function listLinkChanges(before: LabView, after: LabView): readonly string[] {
+  const remainingFaults = new Set(labLinks(after).map(linkWords));
+  const gone = [...new Set(labLinks(before).map(linkWords))].filter((description) => !remainingFaults.has(description));
+  return gone.map((description) => `This fault of a link has ended: ${description}.`);
 }
 
-function databaseChanges(old: DatabaseView, database: DatabaseView): readonly string[] {
-  const [led, leads] = [leaderOf(old), leaderOf(database)];
+function listDatabaseChanges(old: DatabaseView, database: DatabaseView): readonly string[] {
+  const [oldLeader, newLeader] = [leaderOf(old), leaderOf(database)];
   const { title, replicas } = database;
   const servers = replicas.flatMap(({ node, answers, kind }) => {
     const earlier = old.replicas.find((replica) => replica.node === node);
@@ -97,26 +116,33 @@ function databaseChanges(old: DatabaseView, database: DatabaseView): readonly st
     return [`${title} on ${node} ${answers ? 'responds again' : 'does not respond any more'}.`];
   });
   return [
-    ...(led === leads ? [] : [`${title} is led by ${leads ?? 'no node'}. It was led by ${led ?? 'none'}.`]),
+    ...(oldLeader === newLeader
+      ? []
+      : [`${title} is led by ${newLeader ?? 'no node'}. It was led by ${oldLeader ?? 'none'}.`]),
     ...servers,
   ];
 }
 
-function entityChanges(old: EntityView, view: LabView): readonly string[] {
-  // Without a list, nothing is known.
+function listEntityChanges(old: EntityView, view: LabView): readonly string[] {
+  // If the entities could not be listed, nothing is known about this one.
   if (view.entities?.answers !== true) return [];
-  const entity = entitiesOf(view).find((one) => isSame(old, one));
+  const entity = listEntities(view).find((one) => isSame(old, one));
   const name = `The ${old.kind} ${old.name}`;
   if (entity === undefined) return [`${name} is gone.`];
-  const stateOf = ({ state, on }: EntityView) =>
+  const describeState = ({ state, on }: EntityView) =>
     [state ?? '', on.length === 0 ? '' : `on ${listed(on.map(({ node }) => node).toSorted())}`].join(' ').trim() ||
     'on no node';
-  return stateOf(old) === stateOf(entity) ? [] : [`${name} is ${stateOf(entity)}. It was ${stateOf(old)}.`];
+  return describeState(old) === describeState(entity)
+    ? []
+    : [`${name} is ${describeState(entity)}. It was ${describeState(old)}.`];
 }
 
-const entitiesOf = ({ entities }: LabView) => entities?.entities ?? [];
+const listEntities = ({ entities }: LabView) => entities?.entities ?? [];
 const isSame = (a: EntityView, b: EntityView) => a.kind === b.kind && a.name === b.name;
 
-/** Messages contain numbers that change, so they are not compared. */
-const onlyIn = (these: readonly Warning[], others: readonly Warning[]) =>
+/**
+ * Returns the warnings in `these` that are not in `others`. Messages are not compared, because they contain numbers
+ * that change.
+ */
+const subtractWarnings = (these: readonly Warning[], others: readonly Warning[]) =>
   these.filter((a) => !others.some((b) => a.code === b.code && a.node === b.node && a.database === b.database));

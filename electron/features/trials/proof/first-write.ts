@@ -5,13 +5,13 @@ import type { Clients } from '../clients/clients.ts';
 import type { Rows } from '../clients/rows.ts';
 import type { Writer } from '../clients/writer.ts';
 
-/** The clients of a trial, and their rows. */
+/** The test clients of a trial, and their rows in the database. */
 export interface Writing {
   readonly clients: Clients;
   readonly rows: Rows;
 }
 
-/** A writer on a node, which is connecting. */
+/** Adds a writer on a node, and starts connecting it. It does not write yet. */
 export function openWriter({ clients, rows }: Writing, node: string): Writer {
   const writer = clients.addWriter(node);
   rows.cleanUpIfKilled(node);
@@ -20,43 +20,51 @@ export function openWriter({ clients, rows }: Writing, node: string): Writer {
 }
 
 /**
- * Writes until a write that is sent from now on is acknowledged, and goes on writing.
- * @param limit in ms, for the mark and for the write
- * @returns why none was, or null @throws LabError 'cancelled'
+ * Starts a writer, and waits until a write sent after this call is acknowledged. The writer continues afterwards. A new
+ * writer first writes its mark, the row that registers its series.
+ * @param timeoutMs applies to the mark and to the write separately
+ * @returns the reason why no write was acknowledged, or null
+ * @throws LabError 'cancelled'
  */
 export async function firstWrite(
   { clients }: Writing,
   writer: Writer,
   task: Waiting,
-  limit: number,
+  timeoutMs: number,
 ): Promise<string | null> {
   const { changes } = clients;
   const { history, series } = writer;
-  const since = Date.now();
+  const startedAt = Date.now();
   const mark = () => writer.ask((connection) => connection.mark(series));
-  const unmarked = history.writes.length > 0 ? null : await whyNot(changes.retry(task, clients.limit(limit), mark));
-  if (unmarked !== null) return unmarked;
+  const markFailure =
+    history.writes.length > 0 ? null : await whyNot(changes.retry(task, clients.limit(timeoutMs), mark));
+  if (markFailure !== null) return markFailure;
   writer.write();
   writer.writeNow();
-  const isWritten = await changes.within(task, clients.limit(limit), () => history.acknowledged(since).length > 0);
+  const isWritten = await changes.within(
+    task,
+    clients.limit(timeoutMs),
+    () => history.acknowledged(startedAt).length > 0,
+  );
   return isWritten ? null : whyOf(writer);
 }
 
-/** Why its last write failed. */
+/** Returns the reason why a writer's last write failed. */
 export const whyOf = ({ history }: Writer): string => history.why ?? 'No server responds.';
 
 /**
- * Stops all clients, and counts the writes of one that were acknowledged until a time and are gone.
+ * Stops all clients, and counts the writer's writes that were acknowledged by `cutoffAt` but have no row. Returns `why`
+ * if the rows cannot be read.
  * @throws LabError 'cancelled'
  */
 export async function lostUntil(
   { rows }: Writing,
   writer: Writer,
-  until: Millis,
+  cutoffAt: Millis,
   task: Waiting,
 ): Promise<{ readonly lost: number } | { readonly why: string }> {
   const read = await rows.read(task, [writer]);
   if ('why' in read) return read;
-  const earlier = writer.history.acknowledged().filter(({ endedAt }) => endedAt <= until);
+  const earlier = writer.history.acknowledged().filter(({ endedAt }) => endedAt <= cutoffAt);
   return { lost: lostAmong(earlier, read.found.get(writer.series) ?? new Set()).length };
 }

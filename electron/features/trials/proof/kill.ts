@@ -16,53 +16,55 @@ import { writersWithout } from './choose-nodes.ts';
 import { lastingChange } from './differences.ts';
 import { firstWrite, lostUntil, openWriter, whyOf, type Writing } from './first-write.ts';
 
-/** In ms. */
-const times = {
+const durationsMs = {
   /**
-   * For which the headline must stay the same to count as a prediction. The first writes also reach all copies
-   * meanwhile.
+   * How long the headline must stay the same to count as a prediction. Meanwhile the first writes also reach all
+   * replicas.
    */
   steady: 2000,
-  /** For the first write from one node, if the headline says that it works, and if it does not. */
+  /**
+   * The timeout for the first write from a node if the headline says that writes work. `unpromised` applies if it says
+   * that they do not.
+   */
   promised: 20_000,
   unpromised: 4000,
 } as const;
 
-/** How many nodes try the first write. */
-const mostWriters = 3;
+/** The maximum number of nodes from which the first write is tried. */
+const maxWriterNodes = 3;
 
-type Progress = Pick<Task, 'signal' | 'note'>;
+type TaskProgress = Pick<Task, 'signal' | 'note'>;
 
 /**
- * The measurement of one kill in a proof: a client on another node writes, and what happens is compared with the
- * headline.
+ * Measures one kill in a proof: a client on another node writes while the node is killed, and the outcome is compared
+ * with what the headline predicted. Call {@link prepare}, {@link injectKill} and {@link watch} in this order.
  */
 export class Kill {
   #writer: Writer | undefined;
   readonly #unwatch: () => void;
   #before: LabView;
-  #latest: LabView;
+  #latestView: LabView;
   #writtenAt: Millis = 0;
   #killedAt: Millis | null = null;
-  #lasting: string | null = null;
+  #persistentChange: string | null = null;
   #result: TrialResult | null = null;
 
-  /** @param lab with a steady view */
+  /** @param lab the lab, with a view whose headline is stable */
   constructor(
     private readonly deps: Pick<RunsDeps, 'labs'>,
     private readonly lab: TrialLab,
     readonly node: string,
     private readonly writing: Writing,
   ) {
-    this.#before = this.#latest = lab.view;
-    const see = (view: LabView) => {
-      this.#latest = view;
-      if (this.isKilled) this.#lasting ??= lastingChange(this.#before, view);
+    this.#before = this.#latestView = lab.view;
+    const onView = (view: LabView) => {
+      this.#latestView = view;
+      if (this.isKilled) this.#persistentChange ??= lastingChange(this.#before, view);
     };
-    this.#unwatch = passOnViews(deps, lab.request.name, see, () => undefined);
+    this.#unwatch = passOnViews(deps, lab.request.name, onView, () => undefined);
   }
 
-  /** Null until it has ended, and if it could not be made. */
+  /** The result. Null until the measurement has ended, and if it could not be made. */
   get result(): TrialResult | null {
     return this.#result;
   }
@@ -81,40 +83,42 @@ export class Kill {
     return this.#killedAt !== null;
   }
 
-  /** Why starting the node cannot bring the lab back, in words. Null if nothing is known. */
+  /** A description of a change that restarting the node will not undo, or null if none is known. */
   get lasting(): string | null {
-    return this.#lasting;
+    return this.#persistentChange;
   }
 
   /**
-   * Writes the rows that must outlive the node, and takes the prediction.
+   * Writes the rows that must survive the kill, and takes the view from which the prediction is made. If no node can
+   * write even before the kill, that may become the result.
    * @returns whether the node can be killed
    * @throws LabError 'cancelled'
    */
-  async prepare(task: Progress): Promise<boolean> {
+  async prepare(task: TaskProgress): Promise<boolean> {
     const { writing } = this;
     const { view, canary, request } = this.lab;
     const prediction = predict(view, null);
     const isPromised = prediction.predicted;
-    const limit = isPromised ? times.promised : times.unpromised;
+    const timeoutMs = isPromised ? durationsMs.promised : durationsMs.unpromised;
     const startedAt = Date.now();
     const failed: { readonly writer: Writer; readonly why: string }[] = [];
-    for (const from of writersWithout(view, canary.database, [this.node]).slice(0, mostWriters)) {
+    for (const from of writersWithout(view, canary.database, [this.node]).slice(0, maxWriterNodes)) {
       task.note(`from ${from}`);
       const writer = (this.#writer = openWriter(writing, from));
-      let why = await firstWrite(writing, writer, task, limit);
+      let why = await firstWrite(writing, writer, task, timeoutMs);
       writer.stop();
       if (why === null) {
         this.#writtenAt = Date.now();
-        this.#before = await steadyView(this.deps, request.name, { signal: task.signal, steady: times.steady });
-        why = await firstWrite(writing, writer, task, limit);
+        this.#before = await steadyView(this.deps, request.name, { signal: task.signal, steady: durationsMs.steady });
+        why = await firstWrite(writing, writer, task, timeoutMs);
         if (why === null) return true;
         writer.stop();
       }
       failed.push({ writer, why });
     }
-    // A client can depend on the server of its own node, and a leader need not accept clients from its own address.
-    // Their failures prove nothing about the clients on the node that was left out.
+    // Only a follower's failure refutes a headline that promises writes. A client can depend on the server of its own
+    // node, and a leader need not accept clients from its own address, so other failures prove nothing about clients on
+    // the node that was left out.
     const replicas = writtenIn(this.lab, view)?.replicas ?? [];
     const followers = replicas.filter(({ answers, leads }) => answers && leads !== true).map(({ node }) => node);
     const witness =
@@ -132,50 +136,53 @@ export class Kill {
     return false;
   }
 
-  /** @param kill makes the fault */
+  /** Records the time, and kills the node. @param kill performs the kill */
   strike(kill: () => Promise<void>): Promise<void> {
     this.#killedAt = Date.now();
     return kill();
   }
 
   /**
-   * Writes until it is clear whether that works, and reads the earlier rows back.
-   * @param seconds in which writes must work again, if that was predicted
+   * Writes until it is clear whether writes work without the node, then reads back the rows from before the kill and
+   * returns the result.
+   * @param recoverySeconds the time in which writes must work again, if the headline predicted that
    * @throws LabError 'cancelled'
    */
-  async watch(task: Progress, seconds: number): Promise<TrialResult> {
+  async watch(task: TaskProgress, recoverySeconds: number): Promise<TrialResult> {
     const { writer, writing } = this;
     const { clients } = writing;
     const killedAt = this.#killedAt;
     if (writer === undefined || killedAt === null) throw new LabError('internal', `${this.node} was not killed.`);
     const prediction = predict(this.#before, this.node);
     const { predicted } = prediction;
-    const { hold, failover } = pace(this.#before);
-    const limit = clients.limit(Math.max(hold, predicted ? seconds * 1000 : Math.min(failover, seconds * 1000)));
+    const { hold: holdMs, failover: failoverMs } = getObservationTimes(this.#before);
+    const timeoutMs = clients.limit(
+      Math.max(holdMs, predicted ? recoverySeconds * 1000 : Math.min(failoverMs, recoverySeconds * 1000)),
+    );
     let workedAt = 0;
-    const isWell = () => {
+    const isRecovered = () => {
       const now = Date.now();
       const works = writesWork(writer.history, killedAt, now);
       if (works) workedAt = now;
       task.note(`${works ? 'writes work' : 'waiting for writes'}, ${Math.floor((now - killedAt) / 1000)} s`);
-      return works && now - killedAt >= clients.limit(hold) && this.#otherOutage() === null;
+      return works && now - killedAt >= clients.limit(holdMs) && this.#describeOtherOutage() === null;
     };
-    const wasWell = await clients.changes.within(task, limit, isWell);
-    const gap = secondsWithoutWrites(writer.history, killedAt, Date.now());
-    const outage = wasWell ? null : this.#otherOutage();
+    const hasRecovered = await clients.changes.within(task, timeoutMs, isRecovered);
+    const downtimeSeconds = secondsWithoutWrites(writer.history, killedAt, Date.now());
+    const outage = hasRecovered ? null : this.#describeOtherOutage();
     const works = Date.now() - workedAt < steadyTime;
     writer.stop();
-    const firstLimit = predicted ? times.promised : times.unpromised;
-    const failure = works ? await this.#failureOverNetwork(writer, task, firstLimit) : whyOf(writer);
+    const firstWriteTimeoutMs = predicted ? durationsMs.promised : durationsMs.unpromised;
+    const failure = works ? await this.#failureOverNetwork(writer, task, firstWriteTimeoutMs) : whyOf(writer);
     const read = failure === null ? await lostUntil(writing, writer, this.#writtenAt, task) : { why: failure };
-    const [happened, why] = outcome(read, outage);
-    if (happened === 'lost-writes') this.#lasting ??= 'acknowledged writes were lost';
+    const [happened, why] = classifyOutcome(read, outage);
+    if (happened === 'lost-writes') this.#persistentChange ??= 'acknowledged writes were lost';
     this.#result = {
       node: this.node,
       ...prediction,
       happened,
       judgement: judge(prediction, happened),
-      secondsWithoutWrites: works && failure !== null ? secondsSince(killedAt) : gap,
+      secondsWithoutWrites: works && failure !== null ? secondsSince(killedAt) : downtimeSeconds,
       from: writer.node,
       why,
     };
@@ -188,22 +195,24 @@ export class Kill {
   }
 
   /**
-   * If the client's own node has become the leader, its writes do not use the network. A client on a follower has to
-   * confirm them.
-   * @returns why none can; null if one can, or if there is no follower
+   * If the client's own node has become the leader, its writes do not use the network, so this confirms them with a
+   * client on a follower.
+   * @returns why no follower can write; null if one can, if there is none, or if no confirmation is needed
    */
-  async #failureOverNetwork({ node }: Writer, task: Progress, limit: number): Promise<string | null> {
+  async #failureOverNetwork({ node }: Writer, task: TaskProgress, timeoutMs: number): Promise<string | null> {
     const { database } = this.lab.canary;
-    const written = writtenIn(this.lab, this.#latest);
-    // Where every server takes writes, a client needs no way to the leader.
-    if (written === undefined || written.traits.forwardsWrites === true) return null;
-    const { leader, voting } = quorumOf(written);
+    const writtenDatabase = writtenIn(this.lab, this.#latestView);
+    // If every server accepts writes, a client needs no route to the leader.
+    if (writtenDatabase === undefined || writtenDatabase.traits.forwardsWrites === true) return null;
+    const { leader, voting } = quorumOf(writtenDatabase);
     if (leader !== node) return null;
-    const followers = writersWithout(this.#latest, database, [this.node, node]).filter((one) => voting.includes(one));
+    const followers = writersWithout(this.#latestView, database, [this.node, node]).filter((one) =>
+      voting.includes(one),
+    );
     let failure: string | null = null;
-    for (const from of followers.slice(0, mostWriters)) {
+    for (const from of followers.slice(0, maxWriterNodes)) {
       const witness = openWriter(this.writing, from);
-      const why = await firstWrite(this.writing, witness, task, limit);
+      const why = await firstWrite(this.writing, witness, task, timeoutMs);
       witness.stop();
       if (why === null) return null;
       failure ??= `Only a client on ${node} itself can write. From ${from}: ${why}`;
@@ -212,21 +221,25 @@ export class Kill {
   }
 
   /**
-   * The headline if it is red for something that the test client would not notice. If it contradicts the client, the
-   * client is right.
+   * Returns the headline if it is red for an outage that the test client would not notice, or null. An outage of the
+   * written database is ignored, because the client's own result is the better evidence.
    */
-  #otherOutage(): string | null {
-    const { ground, text, detail } = headlineOf(this.#latest);
-    const written = writtenIn(this.lab, this.#latest);
-    if (ground !== 'danger' || written === undefined || quorumOf(written).state !== 'quorum') return null;
+  #describeOtherOutage(): string | null {
+    const { ground, text, detail } = headlineOf(this.#latestView);
+    const writtenDatabase = writtenIn(this.lab, this.#latestView);
+    if (ground !== 'danger' || writtenDatabase === undefined || quorumOf(writtenDatabase).state !== 'quorum')
+      return null;
     return detail === '' ? `${text}.` : `${text}: ${detail}.`;
   }
 }
 
 const secondsSince = (since: Millis) => Math.round((Date.now() - since) / 100) / 10;
 
-/** @param read `why` if no write works */
-function outcome(
+/**
+ * Returns what happened after the kill, and an explanation.
+ * @param read has `why` if no write works, or the rows could not be read
+ */
+function classifyOutcome(
   read: Awaited<ReturnType<typeof lostUntil>>,
   outage: string | null,
 ): readonly [Happened, string | null] {
@@ -241,10 +254,11 @@ function outcome(
 }
 
 /**
- * Milliseconds after a kill. `hold`: before this, a write proves nothing. A cluster manager takes seconds to notice a
- * loss, and may stop the database only then. `failover`: how long to wait for writes that were not predicted.
+ * Returns two durations after a kill, in milliseconds. `hold`: until then a successful write proves nothing, because a
+ * cluster manager takes seconds to notice a loss and may only then stop the database. `failover`: how long to wait for
+ * writes that were not predicted.
  */
-function pace({ databases }: LabView): { readonly hold: number; readonly failover: number } {
+function getObservationTimes({ databases }: LabView): { readonly hold: number; readonly failover: number } {
   if (databases.some(({ promotedBy }) => promotedBy !== undefined)) return { hold: 15_000, failover: 40_000 };
   if (!databases.some(hasVotes)) return { hold: 4000, failover: 6000 };
   const timers = databases.map(({ electionTimer }) => (electionTimer === null ? 20_000 : 3 * electionTimer));

@@ -16,20 +16,26 @@ import type { Consent } from '../../../core/recipes/losses.ts';
 import type { OpenTrials } from '../open-trials.ts';
 import { readTrialLab, type TrialLab } from '../trial-lab.ts';
 
-/** A lab with a fresh view that has all warnings. @throws LabError 'input/invalid' if its recipe has no test client */
+/**
+ * Reads a lab with a fresh view that includes all warnings.
+ * @throws LabError 'input/invalid' if its recipe has no test client
+ */
 export async function readWarned(deps: RunsDeps, name: string): Promise<TrialLab> {
   await deps.labs.inspect(name, { timeout: inspectTimeout, warnings: true });
   return readTrialLab(deps, name);
 }
 
-/** How a user accepts that a proof erases their data. */
+/** Returns whether the user accepts that a proof may erase their data, and the command with which they can. */
 export const consentTo = (lab: string, force: boolean): Consent => ({
   force,
   howToForce: `\`quorate prove ${lab} --force\` in a shell`,
 });
 
-/** The part of the guard that writes nothing. @throws LabError 'input/invalid' */
-async function refuseUnreplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
+/**
+ * Checks that killing a leader would lose none of the user's data. This is the read-only part of the proof's guard.
+ * @throws LabError 'input/invalid'
+ */
+async function assertReplicated({ engine }: RunsDeps, lab: TrialLab): Promise<void> {
   const changes = lab.view.databases.flatMap((database) =>
     tallyOf(database).leaders.map((node): Change => ({ does: 'crash', database, node, returnsAsItWas: false })),
   );
@@ -38,26 +44,29 @@ async function refuseUnreplicated({ engine }: RunsDeps, lab: TrialLab): Promise<
 }
 
 /**
- * What a proof would do. Changes nothing.
- * @throws LabError 'input/*' | 'engine/refused' if it is not possible
+ * Returns what a proof would do: the headline that it tests, and the nodes that it kills or skips. Changes nothing.
+ * @throws LabError 'input/*' | 'engine/refused' if a proof is not possible
  */
 export async function previewProof(
   deps: RunsDeps,
   name: string,
-  { nodes: asked, force = false }: Omit<ProofAsked, 'limit'>,
+  { nodes: requestedNodes, force = false }: Omit<ProofAsked, 'limit'>,
   open: OpenTrials,
 ): Promise<ProofPreview> {
-  const { nodes: all } = await deps.labs.find(name);
-  const unknown = asked.find((one) => !all.some(({ node }) => node === one));
-  if (unknown !== undefined) throw unknownNode(name, unknown, all);
+  const { nodes: allNodes } = await deps.labs.find(name);
+  const unknown = requestedNodes.find((one) => !allNodes.some(({ node }) => node === one));
+  if (unknown !== undefined) throw unknownNode(name, unknown, allNodes);
   await refuseDuringProof(deps.engine, name);
-  await open.refuseOthers(name, { nodes: all });
-  refuseUnsaveable(deps.engine, name, all);
+  await open.refuseOthers(name, { nodes: allNodes });
+  refuseUnsaveable(deps.engine, name, allNodes);
   const lab = await readWarned(deps, name);
   const { view, canary, found, recipe } = lab;
-  if (!force) await refuseUnreplicated(deps, lab);
+  if (!force) await assertReplicated(deps, lab);
   const held = await heldDaemons(deps.engine, found);
-  const { nodes, skipped } = chooseNodes(view, canary.database, { asked, troubled: held.map(({ node }) => node) });
+  const { nodes, skipped } = chooseNodes(view, canary.database, {
+    asked: requestedNodes,
+    troubled: held.map(({ node }) => node),
+  });
   if (nodes.length === 0)
     throw new LabError('input/invalid', `${name} has no node that a proof could kill.`, {
       field: 'lab',

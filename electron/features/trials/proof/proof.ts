@@ -36,88 +36,92 @@ import { Kill } from './kill.ts';
 import { consentTo, previewProof, readWarned } from './preview.ts';
 
 /**
- * In ms: for a steady headline, for the lab to work as before after a start and after a restore, and for its daemons to
- * reconnect.
+ * `steady`: how long a headline must be unchanged. `started` and `restored`: the time for the lab to work as before,
+ * after a node's start and after a restore. `reconnected`: the time for its daemons to reconnect. `nextLook`: the poll
+ * interval for that.
  */
-const times = { steady: 2000, started: 90_000, restored: 180_000, reconnected: 30_000, nextLook: 500 } as const;
+const durationsMs = { steady: 2000, started: 90_000, restored: 180_000, reconnected: 30_000, nextLook: 500 } as const;
 
-interface Stores {
+interface ProofStores {
   readonly open: OpenTrials;
   readonly results: Pick<Results, 'keepProof'>;
 }
 
 /**
- * Tests the headline of a lab with real kills and writes.
+ * Plans a proof: a run that tests a lab's headline by killing each node in turn while a client writes.
  * @throws LabError 'input/*' | 'engine/refused' before anything is changed
  */
 export async function planProof(
   deps: RunsDeps,
   run: Parameters<typeof trialRun>[1],
   asked: ProofAsked,
-  stores: Stores,
+  stores: ProofStores,
 ): Promise<RunPlan> {
-  const proof = new Proof(await previewProof(deps, run.lab, asked, stores.open), asked, stores);
+  const proof = new ProofRun(await previewProof(deps, run.lab, asked, stores.open), asked, stores);
   return { ...trialRun(deps, run, proof), proof: () => proof.view };
 }
 
 /**
- * A trial for each node, between taking a snapshot and removing it.
+ * Runs a proof: takes a snapshot, runs one kill trial for each node, and removes the snapshot.
  *
- * A restore restarts all nodes, and so ends what the user has stopped or paused in them. A killed node is therefore
- * only started again, unless that does not bring the lab back.
+ * Restoring the snapshot restarts all nodes, and so undoes whatever the user has stopped or paused in them. A killed
+ * node is therefore only restarted, and the snapshot is only restored if that does not bring the lab back.
  */
-class Proof implements Conducting {
+class ProofRun implements Conducting {
   view: ProofView;
   readonly #snapshot: SnapshotId;
-  #began: (Seen & { readonly afresh: LabView }) | null = null;
-  /** The lab is as it began, or will be when the snapshot is removed. */
-  #isBack = true;
+  #initialState: (Seen & { readonly afresh: LabView }) | null = null;
+  /** Whether the lab is in its initial state, apart from the snapshot that is still to be removed. */
+  #isRolledBack = true;
 
-  /** @param asked `limit`: seconds in which writes must work again */
+  /** @param asked `limit`: the seconds in which writes must work again after a kill */
   constructor(
     { lab, headline, database, nodes, skipped }: ProofPreview,
     private readonly asked: Pick<ProofAsked, 'limit' | 'force'>,
-    private readonly stores: Stores,
+    private readonly stores: ProofStores,
   ) {
-    const sofar = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
-    this.view = { lab, headline, database, nodes, skipped, ...sofar };
+    const emptyProgress = { current: null, trials: [], judgement: null, restarted: [], restores: [], changes: null };
+    this.view = { lab, headline, database, nodes, skipped, ...emptyProgress };
     this.#snapshot = { lab, name: `proof-${randomBytes(3).toString('hex')}` };
   }
 
   isBack(): boolean {
-    return this.#isBack;
+    return this.#isRolledBack;
   }
 
-  /** After a cancel or a failure, it first puts the lab back. @throws LabError */
+  /** Runs the proof. After a cancellation or a failure, it rolls the lab back before it throws. @throws LabError */
   async conduct(stage: Stage): Promise<void> {
     const { deps } = stage;
     await stage.work('headline', 'Read the headline', async (task) => {
-      const [seen, afresh] = await Promise.all([look(stage, task), lookAfresh(stage)]);
-      this.#began = { ...seen, afresh };
-      this.#show({ headline: headlineOf(this.#began.view).text });
+      const [observed, afresh] = await Promise.all([observeLab(stage, task), inspectWithNewObservers(stage)]);
+      this.#initialState = { ...observed, afresh };
+      this.#updateView({ headline: headlineOf(this.#initialState.view).text });
       task.note(this.view.headline);
       // Another process can have begun a proof meanwhile.
       await refuseDuringProof(deps.engine, stage.lab);
     });
     const lab = await readWarned(deps, stage.lab);
-    await stage.run(this.#guard(lab));
+    await stage.run(this.#buildGuardSteps(lab));
     const { at, ...owner } = thisProcess();
-    this.#show({ at });
+    this.#updateView({ at });
     try {
       await stage.run([saveStep(deps, lab, this.#snapshot.name, { ...owner, notesKills: true })]);
       for (const node of this.view.nodes) {
         const failsAlready = this.view.trials.some(({ happened }) => happened === 'no-first-write');
         if (failsAlready) this.#skip({ node, why: 'clients cannot write' });
-        else await this.#try(stage, node);
+        else await this.#runKillTrial(stage, node);
       }
-      this.#show({ judgement: worstOf(this.view.trials) });
+      this.#updateView({ judgement: worstOf(this.view.trials) });
     } finally {
-      if (this.#isBack) await stage.toItsEnd(() => this.#end(stage, { recipe: lab.request.recipe, at }));
+      if (this.#isRolledBack) await stage.toItsEnd(() => this.#finish(stage, { recipe: lab.request.recipe, at }));
     }
   }
 
-  /** Any proof can end with a restore, which starts every server again. */
-  #guard(lab: TrialLab) {
+  /**
+   * Builds the data-loss guard. It assumes crashes of all servers, because any proof can end with a restore, which
+   * restarts them.
+   */
+  #buildGuardSteps(lab: TrialLab) {
     const killed = this.view.nodes;
     return faultGuard(
       lab,
@@ -129,35 +133,38 @@ class Proof implements Conducting {
     );
   }
 
-  async #try(stage: Stage, node: string): Promise<void> {
+  async #runKillTrial(stage: Stage, node: string): Promise<void> {
     const { deps } = stage;
-    this.#show({ current: node });
+    this.#updateView({ current: node });
     const lab = await stage.work(`steady:${node}`, 'Wait for a steady headline', async ({ signal }) => {
-      // The prediction is taken after the first write, and has to last then.
+      // No minimum duration is needed here: the prediction is taken after the first write, and the headline has to be
+      // stable then.
       const view = await steadyView(deps, stage.lab, { signal, steady: 0 });
       return { ...(await readWarned(deps, stage.lab)), view };
     });
-    // Only `finish` uses the clients on the nodes, to remove the rows.
+    // The record lists clients on the nodes only so that `quorate finish` can remove the rows through them.
     const record = { ...newRecord('proof', lab.found, { clients: servingIn(lab) }), hasBegun: true };
     const trial = new Trial(deps, lab, record, this.stores.open);
     const kill = new Kill(deps, lab, node, trial);
-    /** Why only the snapshot brings the lab back. */
-    let why: string | null = null;
-    this.#isBack = false;
+    /** The reason why only restoring the snapshot brings the lab back, or null. */
+    let restoreReason: string | null = null;
+    this.#isRolledBack = false;
     try {
       await runTrial(stage, trial, {
         schedule: () => this.#schedule(stage, trial, kill),
         undo: async () =>
-          (why = kill.lasting ?? (kill.isKilled ? await this.#start(stage, trial, kill) : null)) === null,
-        hasRows: () => why === null && trial.clients.writers.length > 0,
+          (restoreReason = kill.lasting ?? (kill.isKilled ? await this.#restartNode(stage, trial, kill) : null)) ===
+          null,
+        hasRows: () => restoreReason === null && trial.clients.writers.length > 0,
       });
     } finally {
       kill.close();
-      if (trial.left.length > 0 || hasWrittenToSeveral(trial)) why ??= "the test client's rows could not be removed";
-      const reason: string | null = why;
+      if (trial.left.length > 0 || hasWrittenToSeveral(trial))
+        restoreReason ??= "the test client's rows could not be removed";
+      const reason: string | null = restoreReason;
       if (reason !== null) await stage.toItsEnd(() => this.#restore(stage, node, reason));
       await this.stores.open.forget(stage.lab, record.id);
-      this.#isBack = true;
+      this.#isRolledBack = true;
     }
   }
 
@@ -171,46 +178,50 @@ class Proof implements Conducting {
     if (canKill)
       await stage.run([
         workStep(`kill:${node}`, `Kill ${node}`, async (_task, onCommand) => {
-          const aimed = await trial.faults.aimAt(node);
-          await kill.strike(() => aimed.act('kill', onCommand));
+          const target = await trial.faults.aimAt(node);
+          await kill.strike(() => target.act('kill', onCommand));
         }),
         workStep(`watch:${node}`, `Write without ${node}, and read back`, async (task) =>
           task.note(trialCells(await kill.watch(task, this.asked.limit)).happened),
         ),
       ]);
     if (kill.result === null) this.#skip({ node, why: 'no other node could write before the kill' });
-    else this.#show({ trials: [...this.view.trials, kill.result] });
+    else this.#updateView({ trials: [...this.view.trials, kill.result] });
   }
 
   /**
-   * Only starts the node, since the user may have disconnected it.
-   * @returns why that has not brought the lab back, or null
+   * Starts the killed node, and waits for the lab to recover. It does not reconnect the node, since the user may have
+   * disconnected it.
+   * @returns why the lab is not back to its earlier state, or null
    */
-  #start(stage: Stage, trial: Trial, kill: Kill): Promise<string | null> {
+  #restartNode(stage: Stage, trial: Trial, kill: Kill): Promise<string | null> {
     const { node } = kill;
     return stage.work(`start:${node}`, `Start ${node} again`, async (task, onCommand) => {
       try {
         await trial.faults.onNodes([node], 'start', onCommand);
       } catch (error) {
-        const why = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
-        task.note(why);
-        return why;
+        const startFailure = `it did not start: ${toWireError(error).message.replace(/\.$/, '')}`;
+        task.note(startFailure);
+        return startFailure;
       }
-      this.#show({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
+      this.#updateView({ restarted: [...this.view.restarted, node].toSorted(compareNames) });
       const unmet = (view: LabView) => (kill.lasting === null ? notBackYet(kill.before, view) : null);
-      const missing = await stage.waitFor(task, times.started, unmet);
+      const missing = await stage.waitFor(task, durationsMs.started, unmet);
       if (missing === null) return kill.lasting;
-      return `the lab was not as before within ${stage.limit(times.started) / 1000} s (${missing})`;
+      return `the lab was not as before within ${stage.limit(durationsMs.started) / 1000} s (${missing})`;
     });
   }
 
-  async #restore(stage: Stage, node: string, why: string): Promise<void> {
+  async #restore(stage: Stage, node: string, reason: string): Promise<void> {
     const steps = await stepsToRestore(stage.deps, this.#snapshot);
-    const restore = `The snapshot was restored after the trial of ${node}, because ${why}.`;
-    this.#show({ restores: [...this.view.restores, restore] });
-    // What only worked until the next start never comes back. The result lists it.
+    const restore = `The snapshot was restored after the trial of ${node}, because ${reason}.`;
+    this.#updateView({ restores: [...this.view.restores, restore] });
+    // A timeout is no failure: something that only worked until the next restart never comes back, and the result lists
+    // it.
     const settle = async (task: Task) =>
-      void (await stage.waitFor(task, times.restored, (view) => notWorkingYet(this.#began?.view ?? view, view)));
+      void (await stage.waitFor(task, durationsMs.restored, (view) =>
+        notWorkingYet(this.#initialState?.view ?? view, view),
+      ));
     const releaseTerminals = stage.deps.holdTerminals?.(stage.lab);
     try {
       await stage.run([...steps, workStep(`settled:${node}`, 'Wait until everything works as before', settle)]);
@@ -219,53 +230,59 @@ class Proof implements Conducting {
     }
   }
 
-  async #end(stage: Stage, about: Parameters<Results['keepProof']>[1]): Promise<void> {
+  async #finish(stage: Stage, metadata: Parameters<Results['keepProof']>[1]): Promise<void> {
     const { restarted, restores } = this.view;
-    this.#isBack = false;
-    this.#show({ current: null });
+    this.#isRolledBack = false;
+    this.#updateView({ current: null });
     await stage.run([removeStep(stage.deps.engine, this.#snapshot)]);
-    this.#isBack = true;
+    this.#isRolledBack = true;
     await stage.work('compare', 'Compare the lab with how it began', async (task) => {
       const isTouched = restarted.length + restores.length > 0;
-      const began = this.#began;
-      if (isTouched && began !== null) await untilReconnected(stage, task, began.afresh);
-      this.#show({ changes: isTouched && began !== null ? differences(began, await look(stage, task)) : [] });
-      await this.stores.results.keepProof(this.view, about).catch((error: unknown) => {
+      const initial = this.#initialState;
+      if (isTouched && initial !== null) await waitUntilReconnected(stage, task, initial.afresh);
+      this.#updateView({
+        changes: isTouched && initial !== null ? differences(initial, await observeLab(stage, task)) : [],
+      });
+      await this.stores.results.keepProof(this.view, metadata).catch((error: unknown) => {
         task.note(`The result was not stored: ${toWireError(error).message}`);
       });
     });
   }
 
   #skip(node: SkippedNode): void {
-    this.#show({ skipped: [...this.view.skipped, node] });
+    this.#updateView({ skipped: [...this.view.skipped, node] });
   }
 
-  #show(change: Partial<ProofView>): void {
+  #updateView(change: Partial<ProofView>): void {
     this.view = { ...this.view, ...change };
   }
 }
 
-async function look({ deps, lab }: Stage, { signal }: Task): Promise<Seen> {
-  const view = await steadyView(deps, lab, { signal, steady: times.steady });
+async function observeLab({ deps, lab }: Stage, { signal }: Task): Promise<Seen> {
+  const view = await steadyView(deps, lab, { signal, steady: durationsMs.steady });
   return { view, held: await heldDaemons(deps.engine, await deps.labs.find(lab)) };
 }
 
-const lookAfresh = ({ deps, lab }: Stage): Promise<LabView> =>
+const inspectWithNewObservers = ({ deps, lab }: Stage): Promise<LabView> =>
   deps.labs.inspect(lab, { timeout: inspectTimeout, warnings: true, afresh: true });
 
 /**
- * Observers that have seen a kill give daemons time to reconnect before they warn. Those of the next command do not, so
- * this looks as they would. Reaching the limit is no failure: the comparison that follows lists what has changed.
+ * Waits until newly started observers, like those of the user's next command, report no new problem. The current
+ * observers cannot tell, because after seeing a kill they give daemons time to reconnect before they warn. A timeout is
+ * no failure: the comparison that follows lists what has changed.
  */
-async function untilReconnected(stage: Stage, task: Task, began: LabView): Promise<void> {
-  await new Changes(times.nextLook).within(task, stage.limit(times.reconnected), async () => {
-    const missing = notBackYet(began, await lookAfresh(stage));
+async function waitUntilReconnected(stage: Stage, task: Task, initial: LabView): Promise<void> {
+  await new Changes(durationsMs.nextLook).within(task, stage.limit(durationsMs.reconnected), async () => {
+    const missing = notBackYet(initial, await inspectWithNewObservers(stage));
     task.note(missing ?? '');
     return missing === null;
   });
 }
 
-/** Two active copies do not pass the removal of rows on to each other. */
+/**
+ * Whether a client wrote to several servers of a database without elections. Two active replicas do not replicate the
+ * removal of rows to each other, so some rows would remain.
+ */
 function hasWrittenToSeveral({ lab, clients }: Trial): boolean {
   const database = writtenIn(lab, lab.view);
   return (database === undefined || !hasVotes(database)) && clients.writers.some(({ marked }) => marked.size > 1);

@@ -4,45 +4,52 @@ import type { Bench } from './lab/bench.ts';
 import type { Check } from './report.ts';
 import type { Moment } from './moment.ts';
 
-/** What a case works with. */
+/**
+ * What one case of `quorate recipe test` works with: the recipe, a lab fixture (`bench`), and callbacks for its results
+ * and progress.
+ */
 export interface Trying<R extends Tested = Tested> {
-  /** Of the case. */
+  /** The id of the case. */
   readonly id: string;
   readonly recipe: R;
   readonly bench: Bench;
-  /**
-   * Leaves out the kills after which the verdict promises nothing. They take longest, and can only end in a warning.
-   */
+  /** Skips the kills after which the headline promises nothing. They take longest, and can only end in a warning. */
   readonly quick: boolean;
-  /** The kills that any case of this run has begun, with the id of that case. */
+  /** The kills that any case of this run has begun, each with the id of that case, so that none is repeated. */
   readonly tried: Map<string, string>;
   /**
-   * Leaves out the kills of a trouble that need a second staging, or that have to wait out a failover that never comes.
+   * Skips a trouble's kills that need it to be staged a second time, or that have to wait for a failover that never
+   * comes.
    */
   readonly skipsSlowKills: boolean;
   report(check: Check): void;
+  /** Receives each view that the case judges, so that it can be recorded. */
   witness(moment: Moment): void;
-  /** Says what is being done. */
-  note(words: string): void;
+  /** Reports what the case is currently doing. */
+  note(text: string): void;
 }
 
-/** One line of `quorate recipe test --list`. Each can run alone. */
+/** One case of a recipe test, which is one line of `quorate recipe test --list`. Each case can run alone. */
 export interface Case<R extends Tested = Tested> {
   /** `GROUP/NAME`. */
   readonly id: string;
   readonly title: string;
-  /** It is part of a quick run. */
+  /** Set if the case is part of a quick run. */
   readonly quick?: true;
-  /** @throws LabError if a step of the recipe fails, which fails the case; 'cancelled', 'engine/*' */
-  readonly run: (trying: Trying<R>) => Promise<void>;
+  /** Runs the case. @throws LabError if a step of the recipe fails, which fails the case; 'cancelled', 'engine/*' */
+  readonly run: (context: Trying<R>) => Promise<void>;
 }
 
-/** For the cases that test the scripts of a folder. */
+/** The context of the cases that test the scripts of a recipe folder. */
 export type FolderTrying = Trying<RecipeFile>;
+/** A case that only applies to a recipe folder, not to a built-in recipe. */
 export type FolderCase = Case<RecipeFile>;
 
-/** A check with two outcomes. @param wrong what happened instead of the claim; null if nothing did */
-export function checkOf(what: string, claimed: string, wrong: string | null, details: readonly string[] = []): Check {
-  if (wrong === null) return { what, claimed, happened: 'as claimed', result: 'passed' };
-  return { what, claimed, happened: wrong, result: 'failed', details };
+/**
+ * Builds a check that either passes or fails.
+ * @param failure what happened instead of the claim; null if the claim held
+ */
+export function checkOf(what: string, claimed: string, failure: string | null, details: readonly string[] = []): Check {
+  if (failure === null) return { what, claimed, happened: 'as claimed', result: 'passed' };
+  return { what, claimed, happened: failure, result: 'failed', details };
 }

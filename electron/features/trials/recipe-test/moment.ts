@@ -3,16 +3,20 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { History } from '../history.ts';
 import type { Watched } from './writing/watch-writes.ts';
 
-/** What a client has got while a lab showed the same. */
+/** A client's writes during a period (`since` to `now`) in which the lab showed the same state. */
 export interface WriteWindow {
   readonly history: History;
   readonly since: Millis;
   readonly now: Millis;
-  /** What the last write that failed has printed. */
+  /** The output of the last failed write. */
   readonly lastFailure: readonly string[];
 }
 
-/** A view that a case has judged, with what the real client got. Recordings of troubles consist of these. */
+/**
+ * A view that a case of a recipe test has judged, tagged with the phase of the case (`is`) and, where relevant, what
+ * the real client experienced. The recording of a trouble is a list of these, so that it can be judged again without a
+ * lab.
+ */
 export type Moment = { readonly view: LabView } & (
   | { readonly is: 'healthy'; readonly leader: string | null; readonly followers: readonly string[] }
   | { readonly is: 'staged'; readonly writes: WriteWindow }

@@ -18,75 +18,77 @@ import type { Tested } from '../scripted/tested.ts';
 import { toRecipe } from '../../../core/recipe-folders/to-recipe.ts';
 import { operationCases } from './cases/operations.ts';
 
-/** The cases of one run, as data. */
+/** The cases that one run of `quorate recipe test` executes, and their order. */
 export interface TestPlan {
   readonly scope: TestReport['scope'];
-  /** They run first, one after the other. The others rely on them, so a failure ends the test. */
+  /** The cases that run first, one after another. The others rely on them, so a failure ends the test. */
   readonly basics: readonly Case[];
-  /** The cases of a series run one after the other. Different series can run in parallel labs. */
+  /** The remaining cases. Those of one series run in order, and different series can run in parallel labs. */
   readonly series: readonly Series[];
 }
 
+/** Cases that run in order on the same lab. */
 export interface Series {
   readonly cases: readonly Case[];
-  /** It changes its lab for good, so that no other series gets it. */
+  /** Set if the series changes its lab permanently, so that no other series can reuse it. */
   readonly usesUpLab?: true;
 }
 
+/** Which cases the user wants to run. */
 export interface Choice {
-  /** Groups or ids of cases. Empty: all. */
+  /** Groups or ids of cases. Empty for all. */
   readonly only: readonly string[];
   readonly quick: boolean;
 }
 
-/** All cases of a plan, in the order of a report. */
+/** Returns all cases of a plan, in the order of the report. */
 export const casesOf = ({ basics, series }: Omit<TestPlan, 'scope'>): readonly Case[] => [
   ...basics,
   ...series.flatMap(({ cases }) => cases),
 ];
 
-/** The test of a folder. @throws LabError 'input/unknown' if `only` names no case */
-export function planTest(file: RecipeFile, lineOf: LineOf, choice: Choice): TestPlan {
-  const bound = (cases: readonly FolderCase[]) =>
-    cases.map((one): Case => ({ ...one, run: (trying) => one.run({ ...trying, recipe: file }) }));
+/** Plans the test of a recipe folder. @throws LabError 'input/unknown' if `only` names no case */
+export function planTest(file: RecipeFile, mapScriptLine: LineOf, selection: Choice): TestPlan {
+  const bindToRecipe = (cases: readonly FolderCase[]) =>
+    cases.map((one): Case => ({ ...one, run: (context) => one.run({ ...context, recipe: file }) }));
   const states = [...stateCases(file), ...ownCases(file), ...variantCases(file)];
-  return choose(file, choice, {
-    basics: bound([...fileCases(lineOf), unformedCase, ...statusCases(file), ...canaryCases]),
+  return selectCases(file, selection, {
+    basics: bindToRecipe([...fileCases(mapScriptLine), unformedCase, ...statusCases(file), ...canaryCases]),
     series: [
-      ...apart(bound([...states, ...troubleCases(troublesOf(file)), ...dataCases(file)])),
-      { cases: bound(memberCases(file)), usesUpLab: true },
-      ...apart(operationCases(toRecipe(file, { image: '' }))),
+      ...asSeparateSeries(bindToRecipe([...states, ...troubleCases(troublesOf(file)), ...dataCases(file)])),
+      { cases: bindToRecipe(memberCases(file)), usesUpLab: true },
+      ...asSeparateSeries(operationCases(toRecipe(file, { image: '' }))),
       { cases: labCases, usesUpLab: true },
     ],
   });
 }
 
-/** The test of a built-in recipe, which has no scripts to check. @throws LabError as {@link planTest} */
+/** Plans the test of a built-in recipe, which has no scripts to check. @throws LabError as {@link planFolderTest} */
 export const planBuiltIn = (
   recipe: Tested,
-  own: Parameters<typeof operationCases>[0],
+  operations: Parameters<typeof operationCases>[0],
   troubles: readonly Trouble[],
-  choice: Choice,
+  selection: Choice,
 ): TestPlan =>
-  choose(recipe, choice, {
+  selectCases(recipe, selection, {
     basics: [],
     series: [
-      ...apart([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(own)]),
+      ...asSeparateSeries([healthyCase(recipe), ...troubleCases(troubles), ...operationCases(operations)]),
       { cases: labCases, usesUpLab: true },
     ],
   });
 
-const apart = (cases: readonly Case[]): readonly Series[] => cases.map((one) => ({ cases: [one] }));
+const asSeparateSeries = (cases: readonly Case[]): readonly Series[] => cases.map((one) => ({ cases: [one] }));
 
-function choose(recipe: Tested, { only, quick }: Choice, { basics, series }: Omit<TestPlan, 'scope'>): TestPlan {
-  const all = casesOf({ basics, series });
+function selectCases(recipe: Tested, { only, quick }: Choice, { basics, series }: Omit<TestPlan, 'scope'>): TestPlan {
+  const allCases = casesOf({ basics, series });
   const isNamed = ({ id }: Case, name: string) => id === name || id === `troubles/${name}` || id.startsWith(`${name}/`);
-  const unknown = only.find((name) => !all.some((one) => isNamed(one, name)));
+  const unknown = only.find((name) => !allCases.some((one) => isNamed(one, name)));
   if (unknown !== undefined)
     throw new LabError('input/unknown', `${recipe.name} has no case or group "${unknown}".`, {
       field: 'only',
       fix: `Name ${listed(
-        groups.filter((group) => all.some((one) => isNamed(one, group))),
+        groups.filter((group) => allCases.some((one) => isNamed(one, group))),
         'or',
       )}, or a case of \`--list\`.`,
     });
@@ -100,6 +102,6 @@ function choose(recipe: Tested, { only, quick }: Choice, { basics, series }: Omi
   };
   return {
     ...chosen,
-    scope: casesOf(chosen).length < all.length && only.length > 0 ? 'part' : quick ? 'quick' : 'full',
+    scope: casesOf(chosen).length < allCases.length && only.length > 0 ? 'part' : quick ? 'quick' : 'full',
   };
 }

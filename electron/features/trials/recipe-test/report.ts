@@ -1,6 +1,6 @@
 import type { RecipeTestResult } from '../../../../shared/model/recipe-folder.ts';
 
-/** The groups of cases, in the order of a report. */
+/** The groups of a recipe test's cases, in the order of the report. */
 export const groups = [
   'file',
   'status',
@@ -13,27 +13,28 @@ export const groups = [
   'lab',
 ] as const;
 
-/** One claim, and what became of it. */
+/** One assertion in a case of a recipe test: what was done, what was claimed, and what happened. */
 export interface Check {
   /** What was done, e.g. `kill node-1 (leader)`. */
   readonly what: string;
-  /** What the recipe or the verdict said, e.g. `writes go on`. */
+  /** What the recipe or the headline claimed, e.g. `writes go on`. */
   readonly claimed: string;
   readonly happened: string;
   /**
-   * `warning`: e.g. the verdict promised too little. `skipped`: another case tries the same, or a quick run leaves it
+   * `warning`: e.g. the headline promised too little. `skipped`: another case tries the same, or a quick run leaves it
    * out.
    */
   readonly result: 'passed' | 'warning' | 'failed' | 'skipped';
-  /** Lines for the author: the headline, and what scripts have printed. */
+  /** Lines for the recipe's author: the headline, and the output of scripts. */
   readonly details?: readonly string[];
 }
 
+/** The result of one case, with its checks. */
 export interface CaseResult {
   /** `GROUP/NAME`, e.g. `verdict/leader-paused`. */
   readonly id: string;
   readonly title: string;
-  /** The worst of its checks. `not-run`: the test ended before this case did. */
+  /** The worst result of its checks, or `not-run` if the test ended before this case did. */
   readonly result: Check['result'] | 'not-run';
   readonly seconds: number;
   readonly checks: readonly Check[];
@@ -42,32 +43,32 @@ export interface CaseResult {
 /** The result of `quorate recipe test`. */
 export interface TestReport {
   readonly scope: RecipeTestResult['scope'];
-  /** Every chosen case has ended, and none has failed. */
+  /** True if every chosen case has ended, and none has failed. */
   readonly passed: boolean;
   readonly seconds: number;
   readonly cases: readonly CaseResult[];
-  /** The labs that were kept after a failure, as asked. */
+  /** The labs that were kept after a failure, at the user's request. */
   readonly kept: readonly string[];
 }
 
-/** The worst result of these checks. `skipped` if there are none. */
+/** Returns the worst result among the checks, or `skipped` if there is none other. */
 export function worstOf(checks: readonly Pick<Check, 'result'>[]): Check['result'] {
   const order = ['failed', 'warning', 'passed'] as const;
   return order.find((one) => checks.some(({ result }) => result === one)) ?? 'skipped';
 }
 
 /**
- * What is kept for a version of a recipe. Null for a run that proves nothing: one that was cut short, or only a part
- * that passed.
+ * Returns the summary that is stored for this version of the recipe. Null if the run proves nothing: it had no failure,
+ * but was cut short or covered only some cases.
  */
 export function resultToKeep({ scope, passed, cases }: TestReport, endedAt: number): RecipeTestResult | null {
-  const titles = (wanted: CaseResult['result']) =>
-    cases.filter(({ result }) => result === wanted).map(({ title }) => title);
-  const failed = titles('failed');
+  const listTitles = (outcome: CaseResult['result']) =>
+    cases.filter(({ result }) => result === outcome).map(({ title }) => title);
+  const failed = listTitles('failed');
   if (failed.length === 0 && !(passed && scope === 'full')) return null;
-  const ran = cases.length - titles('not-run').length;
-  return { passed, scope, endedAt, cases: ran, failed, warnings: titles('warning') };
+  const runCount = cases.length - listTitles('not-run').length;
+  return { passed, scope, endedAt, cases: runCount, failed, warnings: listTitles('warning') };
 }
 
-/** Seconds with one decimal. */
-export const secondsSince = (began: number): number => Math.round((Date.now() - began) / 100) / 10;
+/** Returns the seconds since a time, rounded to one decimal. */
+export const secondsSince = (startedAt: number): number => Math.round((Date.now() - startedAt) / 100) / 10;

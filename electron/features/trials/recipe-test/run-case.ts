@@ -3,8 +3,8 @@ import type { Case, Trying } from './case.ts';
 import { secondsSince, worstOf, type CaseResult, type Check } from './report.ts';
 import { lastLines } from '../scripted/last-lines.ts';
 
-/** Errors that a recipe causes. They fail a case, while all others end the test. */
-const ofRecipe: readonly ErrorCode[] = [
+/** The errors that are attributed to the recipe. They fail one case, while any other error ends the whole test. */
+const recipeErrorCodes: readonly ErrorCode[] = [
   'command/failed',
   'command/timeout',
   'step/timeout',
@@ -13,35 +13,44 @@ const ofRecipe: readonly ErrorCode[] = [
   'node/not-running',
 ];
 
-/** The end of a case. */
+/** How a case ended. */
 export interface CaseOutcome {
   readonly ended: CaseResult;
-  /** What has interrupted it and is not the recipe's fault, e.g. Ctrl-C or the engine. */
+  /** The error that interrupted the case and is not the recipe's fault, e.g. Ctrl-C or an engine failure. */
   readonly error?: unknown;
 }
 
-/** Runs one case. After a failure, its lab stays as it is. */
+/**
+ * Runs one case of a recipe test, and collects its checks. An error of the recipe becomes a failed check. After a
+ * failure, the lab is left as it is.
+ */
 export async function runCase(
   { id, title, run }: Case,
   context: Omit<Trying, 'id' | 'report'>,
   signal: AbortSignal,
 ): Promise<CaseOutcome> {
-  const began = Date.now();
+  const startedAt = Date.now();
   const checks: Check[] = [];
-  let doing = 'preparing the lab';
-  const note = (words: string) => context.note((doing = words));
-  const endAs = (result: CaseResult['result']) => ({ id, title, result, seconds: secondsSince(began), checks });
+  let currentActivity = 'preparing the lab';
+  const note = (text: string) => context.note((currentActivity = text));
+  const buildResult = (result: CaseResult['result']) => ({
+    id,
+    title,
+    result,
+    seconds: secondsSince(startedAt),
+    checks,
+  });
   context.bench.note = note;
   try {
     await run({ ...context, id, note, report: (check) => void checks.push(check) });
   } catch (error) {
     const { code, message, detail = '' } = toWireError(error);
-    if (!ofRecipe.includes(code) || signal.aborted)
-      return { ended: endAs(worstOf(checks) === 'failed' ? 'failed' : 'not-run'), error };
+    if (!recipeErrorCodes.includes(code) || signal.aborted)
+      return { ended: buildResult(worstOf(checks) === 'failed' ? 'failed' : 'not-run'), error };
     const details = [...lastLines(message), ...lastLines(detail).map((line) => `  ${line}`)];
-    checks.push({ what: doing, claimed: 'it works', happened: 'it fails', result: 'failed', details });
+    checks.push({ what: currentActivity, claimed: 'it works', happened: 'it fails', result: 'failed', details });
   } finally {
     context.bench.note = () => undefined;
   }
-  return { ended: endAs(worstOf(checks)) };
+  return { ended: buildResult(worstOf(checks)) };
 }

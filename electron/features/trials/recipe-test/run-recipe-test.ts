@@ -11,25 +11,28 @@ import { runCase } from './run-case.ts';
 export interface TestOptions extends Omit<BenchOptions, 'nextName'> {
   /** How many labs run at the same time. */
   readonly jobs: number;
-  /** See `Trying.quick`. */
+  /** See `CaseContext.quick`. */
   readonly quick: boolean;
-  /** Ends at the first case that fails, and leaves its lab as it is. */
+  /** Stops the test at the first case that fails, and leaves its lab as it is. */
   readonly keep: boolean;
-  /** Called with what a case is doing, or with null for the whole test. */
-  readonly onProgress: (id: string | null, words: string) => void;
+  /** Called with what a case is doing. `id` is null for progress of the whole test. */
+  readonly onProgress: (id: string | null, text: string) => void;
   readonly onCase: (result: CaseResult) => void;
 }
 
 export interface TestOutcome {
   readonly report: TestReport;
-  /** What has ended the test early and is not the recipe's fault, e.g. Ctrl-C or the engine. */
+  /** The error that ended the test early and is not the recipe's fault, e.g. Ctrl-C or an engine failure. */
   readonly error?: unknown;
 }
 
-/** Runs the cases of a plan on labs of their own, and removes these labs, also after a cancel. */
+/**
+ * Runs `quorate recipe test`: executes the cases of a plan in temporary labs, `jobs` at a time, and removes these labs,
+ * even after a cancellation.
+ */
 export async function runRecipeTest(plan: TestPlan, options: TestOptions): Promise<TestOutcome> {
-  const began = Date.now();
-  await removeAbandonedLabs(options.backend, (words) => options.onProgress(null, words));
+  const startedAt = Date.now();
+  await removeAbandonedLabs(options.backend, (text) => options.onProgress(null, text));
   const names = await reserveNames();
   const test = new RecipeTest(options, () => names.next());
   const ended = await test.run(plan).then(
@@ -41,15 +44,15 @@ export async function runRecipeTest(plan: TestPlan, options: TestOptions): Promi
     ({ id, title }): CaseResult => test.results.get(id) ?? { id, title, result: 'not-run', seconds: 0, checks: [] },
   );
   const passed = !('error' in ended) && cases.every(({ result }) => result !== 'failed' && result !== 'not-run');
-  return { ...ended, report: { scope: plan.scope, passed, seconds: secondsSince(began), cases, kept: test.kept } };
+  return { ...ended, report: { scope: plan.scope, passed, seconds: secondsSince(startedAt), cases, kept: test.kept } };
 }
 
 class RecipeTest {
   readonly results = new Map<string, CaseResult>();
   readonly kept: string[] = [];
   readonly #tried = new Map<string, string>();
-  /** Ends the cases in the other labs. */
-  readonly #stop = new AbortController();
+  /** Cancels the cases that are running in the other labs. */
+  readonly #stopController = new AbortController();
 
   constructor(
     private readonly options: TestOptions,
@@ -58,25 +61,26 @@ class RecipeTest {
 
   async run({ basics, series }: TestPlan): Promise<void> {
     const { jobs, signal } = this.options;
-    const both = AbortSignal.any([signal, this.#stop.signal]);
-    // The scripts of all labs listen to it, and Node warns about more than ten.
-    setMaxListeners(Infinity, both);
-    const newBench = () => new Bench({ ...this.options, nextName: this.nextName, signal: both });
-    const first = newBench();
-    const benches = [first, ...Array.from({ length: jobs - 1 }, newBench)];
-    const open = [...series];
+    const combinedSignal = AbortSignal.any([signal, this.#stopController.signal]);
+    // The scripts of all labs listen to this signal, and Node warns about more than ten listeners.
+    setMaxListeners(Infinity, combinedSignal);
+    const newBench = () => new Bench({ ...this.options, nextName: this.nextName, signal: combinedSignal });
+    const firstBench = newBench();
+    const benches = [firstBench, ...Array.from({ length: jobs - 1 }, newBench)];
+    const pendingSeries = [...series];
     const work = async (bench: Bench) => {
-      // The first lab takes the cases that need no new one. The others begin with the long ones at the end.
-      const next = () => (bench === first ? open.shift() : open.pop());
+      // The first lab takes series from the front, since they can reuse the lab of the basic cases. The others begin
+      // with the long series at the end.
+      const next = () => (bench === firstBench ? pendingSeries.shift() : pendingSeries.pop());
       for (let one = next(); one !== undefined; one = next()) await this.#runSeries(bench, one);
       await bench.discard();
     };
     const stopOthers = (error: unknown) => {
-      this.#stop.abort();
+      this.#stopController.abort();
       throw error;
     };
     try {
-      for (const one of basics) if ((await this.#runCase(first, one)) === 'failed') return;
+      for (const one of basics) if ((await this.#runCase(firstBench, one)) === 'failed') return;
       await allEnded(benches.map((bench) => work(bench).catch(stopOthers)));
     } catch (error) {
       if (signal.aborted || toWireError(error).code !== 'cancelled') throw error;
@@ -92,20 +96,20 @@ class RecipeTest {
 
   async #runCase(bench: Bench, one: Case): Promise<CaseResult['result']> {
     const { recipe, quick, keep, signal, onProgress, onCase } = this.options;
-    if (signal.aborted || this.#stop.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const note = (words: string) => onProgress(one.id, words);
+    if (signal.aborted || this.#stopController.signal.aborted) throw new LabError('cancelled', 'Cancelled.');
+    const note = (text: string) => onProgress(one.id, text);
     const context = { recipe, bench, quick, tried: this.#tried, skipsSlowKills: false, note, witness: () => undefined };
     const outcome = await runCase(one, context, signal);
     const { result } = outcome.ended;
     this.results.set(one.id, outcome.ended);
     if (result !== 'not-run') onCase(outcome.ended);
     if ('error' in outcome) throw outcome.error;
-    if (result === 'failed') await (keep ? this.#keep(bench) : bench.discard());
+    if (result === 'failed') await (keep ? this.#stopAndKeepLab(bench) : bench.discard());
     return result;
   }
 
-  async #keep(bench: Bench): Promise<void> {
-    this.#stop.abort();
+  async #stopAndKeepLab(bench: Bench): Promise<void> {
+    this.#stopController.abort();
     const lab = await bench.abandon();
     if (lab !== null) this.kept.push(lab);
   }

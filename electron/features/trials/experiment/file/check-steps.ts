@@ -14,130 +14,149 @@ import { partitionOf, type ScheduleStep } from './schedule.ts';
 import { usableNodes } from '../../trial-lab.ts';
 import { diskFor } from '../../../../core/runs/disks/break-disks.ts';
 
-/** What the steps of an experiment are checked against. */
+/** The lab against which the steps of an experiment are validated. */
 export interface StepsLab {
   readonly recipe: Recipe;
   readonly request: LabRequest;
   readonly view: Pick<LabView, 'name' | 'nodes' | 'networks'>;
-  /** Why the engine cannot do this, in a sentence. Null if it can. */
+  /** For each optional feature, a sentence on why the engine does not support it, or null if it does. */
   readonly lacks: Readonly<Record<'pause', string | null>>;
-  /** Whether the user accepts that data is erased. */
+  /** Whether the user accepts that data may be erased. */
   readonly force: boolean;
 }
 
-type Refuse = (place: string, message: string, fix?: string) => void;
+type ReportError = (key: string, message: string, fix?: string) => void;
 type ActionStep = Extract<ScheduleStep, { kind: 'action' }>;
 
-/** The mistakes of steps that no lab could run. */
+/**
+ * Returns the validation errors of an experiment's steps that hold for every lab: misspelt roles, and actions that no
+ * recipe has.
+ */
 export function checkWithoutLab(steps: readonly ScheduleStep[], recipes: Iterable<RecipeRules>): readonly Mistake[] {
   const infos = [...recipes].map(({ info }) => info);
   const actions = [...new Set(infos.flatMap(({ actions }) => actions.map(({ id }) => id)))];
-  const isRole = (word: string) => infos.some(({ databases }) => roleOf(word, databases) !== undefined);
-  return eachStep(steps, (step, named, refuse) => {
-    // Recipes name their auxiliary nodes themselves, so only a slip of a known word is certain.
-    const known = [...Object.keys(generalWords), ...named];
-    for (const word of step.nodes.filter((one) => !known.includes(one) && !isRole(one))) {
-      const near = didYouMean(word, known);
-      if (near !== null) refuse('nodes', `There is no node "${shorten(word)}".`, `Did you mean "${near}"?`);
+  const isRole = (selector: string) => infos.some(({ databases }) => roleOf(selector, databases) !== undefined);
+  return collectStepErrors(steps, (step, aliases, report) => {
+    // Recipes choose the names of their auxiliary nodes, so an unknown name is only reported if it resembles a known
+    // one.
+    const known = [...Object.keys(generalWords), ...aliases];
+    for (const selector of step.nodes.filter((one) => !known.includes(one) && !isRole(one))) {
+      const suggestion = didYouMean(selector, known);
+      if (suggestion !== null)
+        report('nodes', `There is no node "${shorten(selector)}".`, `Did you mean "${suggestion}"?`);
     }
     if (step.kind !== 'action' || actions.includes(step.action)) return;
-    const near = didYouMean(step.action, actions);
-    const fix = near === null ? 'The reference of the recipes lists their actions.' : `Did you mean "${near}"?`;
-    refuse('do', `No recipe has an action "${shorten(step.action)}".`, fix);
+    const suggestion = didYouMean(step.action, actions);
+    const fix =
+      suggestion === null ? 'The reference of the recipes lists their actions.' : `Did you mean "${suggestion}"?`;
+    report('do', `No recipe has an action "${shorten(step.action)}".`, fix);
   });
 }
 
-/** The mistakes of steps in this lab. */
+/**
+ * Returns the validation errors of an experiment's steps in a given lab, such as unknown nodes and networks, or
+ * unsupported faults.
+ */
 export function checkWithLab(steps: readonly ScheduleStep[], lab: StepsLab): readonly Mistake[] {
   const { view, lacks } = lab;
-  const all = view.nodes.map(({ name }) => name);
+  const nodeNames = view.nodes.map(({ name }) => name);
   const usable = usableNodes(view);
   const { databases } = lab.recipe.info;
   const networks = view.networks.map(({ role }) => role);
-  return eachStep(steps, (step, named, refuse) => {
-    const wrong = step.nodes.filter(
-      (word) => roleOf(word, databases) === undefined && ![...usable, ...named].includes(word),
+  return collectStepErrors(steps, (step, aliases, report) => {
+    const unusableNodes = step.nodes.filter(
+      (selector) => roleOf(selector, databases) === undefined && ![...usable, ...aliases].includes(selector),
     );
-    for (const word of wrong) {
-      const known = `Use ${[...offeredWords(databases), ...named, ...usable].join(', ')}.`;
-      if (all.includes(word)) refuse('nodes', `${word} is not running, or is disconnected.`, 'Bring it back first.');
-      else refuse('nodes', `${view.name} has no node "${shorten(word)}".`, known);
+    for (const selector of unusableNodes) {
+      const known = `Use ${[...offeredWords(databases), ...aliases, ...usable].join(', ')}.`;
+      if (nodeNames.includes(selector))
+        report('nodes', `${selector} is not running, or is disconnected.`, 'Bring it back first.');
+      else report('nodes', `${view.name} has no node "${shorten(selector)}".`, known);
     }
-    const isFollower = (word: string) => roleOf(word, databases) === 'follower' && !named.includes(word);
-    const twice = step.nodes.find((word, at) => !isFollower(word) && step.nodes.indexOf(word) !== at);
-    if (twice !== undefined) refuse('nodes', `${twice} is named twice.`);
-    if (step.as !== undefined && all.includes(step.as)) refuse('as', `"${step.as}" is the name of a node.`);
-    if (step.kind === 'node' && step.action === 'pause' && lacks.pause !== null) refuse('step', lacks.pause);
-    if (step.kind === 'action') checkAction(step, lab, refuse);
-    if (step.kind === 'disk') checkDisk(step, lab, refuse);
+    const isFollower = (selector: string) => roleOf(selector, databases) === 'follower' && !aliases.includes(selector);
+    const duplicate = step.nodes.find((selector, at) => !isFollower(selector) && step.nodes.indexOf(selector) !== at);
+    if (duplicate !== undefined) report('nodes', `${duplicate} is named twice.`);
+    if (step.as !== undefined && nodeNames.includes(step.as)) report('as', `"${step.as}" is the name of a node.`);
+    if (step.kind === 'node' && step.action === 'pause' && lacks.pause !== null) report('step', lacks.pause);
+    if (step.kind === 'action') checkAction(step, lab, report);
+    if (step.kind === 'disk') checkDisk(step, lab, report);
     if (step.kind !== 'link' && step.kind !== 'partition') return;
     const { network } = step.kind === 'link' ? step.fault : step;
     if (network !== undefined && !networks.includes(network))
-      refuse('network', `${view.name} has no network "${shorten(network)}".`, `It has ${networks.join(', ')}.`);
-    if (step.kind === 'partition' && wrong.length === 0 && twice === undefined) checkShape(step, lab, refuse);
+      report('network', `${view.name} has no network "${shorten(network)}".`, `It has ${networks.join(', ')}.`);
+    if (step.kind === 'partition' && unusableNodes.length === 0 && duplicate === undefined)
+      checkShape(step, lab, report);
   });
 }
 
-/** @param check gets the names that earlier steps have given with `as` */
-function eachStep(
+/**
+ * Runs `check` on each step, and collects the errors that it reports, with their positions in the file.
+ * @param check receives the aliases that earlier steps defined with `as`
+ */
+function collectStepErrors(
   steps: readonly ScheduleStep[],
-  check: (step: ScheduleStep, named: readonly string[], refuse: Refuse) => void,
+  check: (step: ScheduleStep, aliases: readonly string[], report: ReportError) => void,
 ): readonly Mistake[] {
   const mistakes: Mistake[] = [];
   for (const [index, step] of steps.entries()) {
-    const named = steps.slice(0, index).flatMap(({ as }) => as ?? []);
-    check(step, named, (place, message, fix) => {
-      const at = step.places?.[place] ?? step.places?.['step'] ?? { line: 1, column: 1 };
+    const aliases = steps.slice(0, index).flatMap(({ as }) => as ?? []);
+    check(step, aliases, (key, message, fix) => {
+      const at = step.places?.[key] ?? step.places?.['step'] ?? { line: 1, column: 1 };
       mistakes.push(mistake(at, '', message, fix));
     });
   }
   return mistakes;
 }
 
-/** Whether a lab has enough members for a shape does not depend on who has which role then. */
-function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }: StepsLab, refuse: Refuse): void {
-  const all = view.nodes.map(({ name }) => name);
-  const free = all.filter((name) => !step.nodes.includes(name));
-  const nodes = step.nodes.map((word) => (all.includes(word) ? word : (free.shift() ?? word)));
+/**
+ * Checks that the lab has enough members for a partition's shape. That does not depend on which node has which role, so
+ * roles are replaced by arbitrary unused nodes.
+ */
+function checkShape(step: Extract<ScheduleStep, { kind: 'partition' }>, { view }: StepsLab, report: ReportError): void {
+  const nodeNames = view.nodes.map(({ name }) => name);
+  const unassigned = nodeNames.filter((name) => !step.nodes.includes(name));
+  const nodes = step.nodes.map((selector) =>
+    nodeNames.includes(selector) ? selector : (unassigned.shift() ?? selector),
+  );
   try {
     planPartition({ ...view, databases: [] }, partitionOf({ ...step, nodes }));
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    refuse('step', error.message);
+    report('step', error.message);
   }
 }
 
 function checkDisk(
   { fault }: Extract<ScheduleStep, { kind: 'disk' }>,
   { recipe, request }: StepsLab,
-  refuse: Refuse,
+  report: ReportError,
 ): void {
   const errors = new AllErrors();
   errors.of(() => diskFor(recipe, request, fault), undefined);
-  for (const { message, fix } of errors.all) refuse('step', message, fix);
+  for (const { message, fix } of errors.all) report('step', message, fix);
   if (fault.is === 'wipe' && !recipe.info.canResize)
-    refuse('step', `${recipe.info.title} cannot replace a node, so the lab could not be put back.`);
+    report('step', `${recipe.info.title} cannot replace a node, so the lab could not be put back.`);
 }
 
-function checkAction(step: ActionStep, { recipe, request, force }: StepsLab, refuse: Refuse): void {
+function checkAction(step: ActionStep, { recipe, request, force }: StepsLab, report: ReportError): void {
   const errors = new AllErrors();
-  const asked = { action: step.action, node: step.nodes[0], settings: step.settings };
+  const actionInput = { action: step.action, node: step.nodes[0], settings: step.settings };
   const nodes = [...step.nodes, 'leader', 'follower'];
   errors.of(() => {
     const fields = { action: 'do', node: 'nodes', settings: 'with' };
-    const { info, settings } = readRequestedAction(recipe.info, nodes, asked, fields);
+    const { info, settings } = readRequestedAction(recipe.info, nodes, actionInput, fields);
     const consent = 'Start the experiment with `--force` if you accept that.';
-    // A file can come from anybody, so it cannot agree for the user.
+    // An experiment file can come from anybody, so it cannot give consent on the user's behalf.
     if (!force && settings[forceParameter.key] === true)
-      refuse(
+      report(
         `with.${forceParameter.key}`,
         'With "force", this action can erase your own data.',
         `Remove it: the rows of the clients need none. Or: ${consent}`,
       );
     const isGuarded = hasForce(info) || recipe.canary?.byHand?.replaceCopies.includes(info.id) === true;
     if (!force && info.loses !== undefined && !isGuarded)
-      refuse('do', `"${info.id}" loses something: ${info.loses}`, consent);
+      report('do', `"${info.id}" loses something: ${info.loses}`, consent);
     recipe.actions.find((one) => one.info.id === info.id)?.check?.({ request, settings });
   }, undefined);
-  for (const { field = 'do', message, fix } of errors.all) refuse(field.replace(/^settings\./, 'with.'), message, fix);
+  for (const { field = 'do', message, fix } of errors.all) report(field.replace(/^settings\./, 'with.'), message, fix);
 }

@@ -1,27 +1,29 @@
 import { createHash } from 'node:crypto';
 import type { ScheduleStep } from './schedule.ts';
 
-/** What faults can be drawn for. */
+/** The nodes and engine features available to random faults. */
 export interface DrawnFor {
-  /** The members that run. */
+  /** The running members. */
   readonly nodes: readonly string[];
   readonly canPause: boolean;
 }
 
 /**
- * One fault after the other, each with a failover and a recovery. The same input gives the same steps on every machine.
+ * Generates the schedule of a random experiment: one fault after another, each followed by a failover and a recovery.
+ * The random numbers are hashes of the seed, so the same input gives the same steps on every machine.
  */
-export function drawSteps(seed: number, faults: number, { nodes, canPause }: DrawnFor): readonly ScheduleStep[] {
-  let drawn = 0;
-  const below = (count: number) => createHash('sha256').update(`${seed} ${drawn++}`).digest().readUInt32BE() % count;
-  const oneOf = <T>(choices: readonly T[]) => choices[below(choices.length)] as T;
-  const wait = (least: number, most: number): ScheduleStep => ({
+export function drawSteps(seed: number, faultCount: number, { nodes, canPause }: DrawnFor): readonly ScheduleStep[] {
+  let drawCount = 0;
+  const randomBelow = (count: number) =>
+    createHash('sha256').update(`${seed} ${drawCount++}`).digest().readUInt32BE() % count;
+  const pickRandom = <T>(choices: readonly T[]) => choices[randomBelow(choices.length)] as T;
+  const wait = (minSeconds: number, maxSeconds: number): ScheduleStep => ({
     kind: 'wait',
-    ms: (least + below(most - least + 1)) * 1000,
+    ms: (minSeconds + randomBelow(maxSeconds - minSeconds + 1)) * 1000,
     nodes: [],
   });
-  // The leader is where most goes wrong.
-  const target = () => [below(2) === 0 ? 'leader' : oneOf(nodes)];
+  // Target the leader half of the time, because its faults reveal the most.
+  const target = () => [randomBelow(2) === 0 ? 'leader' : pickRandom(nodes)];
   const shape = (name: 'isolate' | 'one-way' | 'bridge' | 'ring') => (): ScheduleStep => ({
     kind: 'partition',
     shape: name,
@@ -31,20 +33,20 @@ export function drawSteps(seed: number, faults: number, { nodes, canPause }: Dra
   const onNode = (action: 'kill' | 'pause') => (): ScheduleStep => ({ kind: 'node', action, nodes: target() });
   const badLinks = (): ScheduleStep => ({
     kind: 'link',
-    fault: { delayMs: oneOf([20, 50, 200]), loss: oneOf([0, 5, 20]) },
+    fault: { delayMs: pickRandom([20, 50, 200]), loss: pickRandom([0, 5, 20]) },
     oneWay: false,
     nodes: [],
   });
-  const needed = (members: number, ...draws: (() => ScheduleStep)[]) => (nodes.length >= members ? draws : []);
+  const ifEnoughMembers = (members: number, ...draws: (() => ScheduleStep)[]) => (nodes.length >= members ? draws : []);
   const kinds = [
     onNode('kill'),
     ...(canPause ? [onNode('pause')] : []),
-    ...needed(2, shape('isolate'), shape('isolate'), shape('one-way'), badLinks),
-    ...needed(3, shape('bridge')),
-    ...needed(4, shape('ring')),
+    ...ifEnoughMembers(2, shape('isolate'), shape('isolate'), shape('one-way'), badLinks),
+    ...ifEnoughMembers(3, shape('bridge')),
+    ...ifEnoughMembers(4, shape('ring')),
   ];
-  const rounds = Array.from({ length: faults }, (): readonly ScheduleStep[] => [
-    oneOf(kinds)(),
+  const rounds = Array.from({ length: faultCount }, (): readonly ScheduleStep[] => [
+    pickRandom(kinds)(),
     wait(2, 4),
     { kind: 'failover', nodes: [] },
     wait(2, 5),

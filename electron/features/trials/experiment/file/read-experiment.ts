@@ -9,9 +9,9 @@ import { YamlText } from '../../../../lib/files/yaml-text.ts';
 import { step } from './read-step.ts';
 import { scheduleLimits, waitsOf, type Experiment } from './schedule.ts';
 
-const mostMinutes = scheduleLimits.waits / 60_000;
+const maxWaitMinutes = scheduleLimits.waits / 60_000;
 
-/** The keys of an experiment's file. */
+/** The schema of an experiment file (`*.experiment.yaml`), with the help text of each key. */
 export const experimentShape = section(
   'an experiment',
   {
@@ -20,7 +20,7 @@ export const experimentShape = section(
     steps: optional(
       listOf(step, 'a list of steps', { least: 1, most: scheduleLimits.steps }),
       null,
-      `The schedule: up to ${scheduleLimits.steps} steps, with ${mostMinutes} minutes of waits in all. They run one after the other while the clients write.`,
+      `The schedule: up to ${scheduleLimits.steps} steps, with ${maxWaitMinutes} minutes of waits in all. They run one after the other while the clients write.`,
     ),
     seed: optional(
       integer(0, maxSeed),
@@ -36,13 +36,16 @@ export const experimentShape = section(
   { synonyms: { title: 'experiment', name: 'experiment' } },
 );
 
-/** An experiment as far as it could be read. It can only run without mistakes. */
+/**
+ * A parsed experiment, as far as it could be read, and its validation errors (`mistakes`). It can only run if there are
+ * none.
+ */
 export interface ExperimentFile {
   readonly experiment: Experiment;
   readonly mistakes: readonly Mistake[];
 }
 
-/** Whether a file is meant as an experiment, also if its YAML is wrong. */
+/** Whether a file is meant to be an experiment, judging by its name or its keys, even if its YAML is invalid. */
 export function isExperiment(text: string, name: string): boolean {
   if (/\.experiment\.(?:ya?ml|json)$/i.test(name)) return true;
   if (!/\b(?:experiment|steps|seed)["']? ?:/.test(text)) return false;
@@ -51,34 +54,42 @@ export function isExperiment(text: string, name: string): boolean {
   return !has('recipe') && ['experiment', 'steps', 'seed'].some(has);
 }
 
-const unread: Experiment = { title: '', description: '', schedule: { steps: [] } };
+const emptyExperiment: Experiment = { title: '', description: '', schedule: { steps: [] } };
 
-/** Reads an experiment (`*.experiment.yaml`), and finds the mistakes that depend on no lab. */
+/**
+ * Parses an experiment file (`*.experiment.yaml`), and returns it with the validation errors that do not depend on a
+ * lab.
+ */
 export function readExperiment(text: string): ExperimentFile {
   const yaml = new YamlText(text);
   if (yaml.map?.has('recipe') === true) {
-    const other = mistake(yaml.placeOf(null), '', 'This is a lab file, not an experiment.', 'Deploy it instead.');
-    return { experiment: unread, mistakes: [other] };
+    const wrongKindError = mistake(
+      yaml.placeOf(null),
+      '',
+      'This is a lab file, not an experiment.',
+      'Deploy it instead.',
+    );
+    return { experiment: emptyExperiment, mistakes: [wrongKindError] };
   }
-  const { value, found } = checkYaml(yaml, experimentShape);
+  const { value, found: findings } = checkYaml(yaml, experimentShape);
   const experiment =
     value === null
-      ? unread
-      : { title: value.experiment, description: value.description, schedule: scheduleOf(value, found) };
-  // The `field` of these errors in JSON is only their line.
-  return { experiment, mistakes: found.mistakes.map((one) => ({ ...one, field: '' })) };
+      ? emptyExperiment
+      : { title: value.experiment, description: value.description, schedule: readSchedule(value, findings) };
+  // Clear the key paths: in JSON output, the `field` of these errors is only their line.
+  return { experiment, mistakes: findings.mistakes.map((one) => ({ ...one, field: '' })) };
 }
 
-function scheduleOf(values: typeof experimentShape.blank, found: Findings): Experiment['schedule'] {
+function readSchedule(values: typeof experimentShape.blank, findings: Findings): Experiment['schedule'] {
   if (values.steps === null) {
     if (values.seed !== null) return { seed: values.seed, faults: values.faults ?? scheduleLimits.faults.usual };
-    found.refuse(['steps'], ['`steps` is missing.', 'Add a list of steps, or `seed: 1` for random faults.']);
-    return unread.schedule;
+    findings.refuse(['steps'], ['`steps` is missing.', 'Add a list of steps, or `seed: 1` for random faults.']);
+    return emptyExperiment.schedule;
   }
   for (const key of ['seed', 'faults'] as const)
-    if (values[key] !== null) found.refuse([key], [`\`${key}\` cannot be used with \`steps\`.`]);
+    if (values[key] !== null) findings.refuse([key], [`\`${key}\` cannot be used with \`steps\`.`]);
   const steps = values.steps.slice(0, scheduleLimits.steps).filter((one) => one !== null);
   if (waitsOf(steps) > scheduleLimits.waits)
-    found.refuse(['steps'], [`The waits add up to more than ${mostMinutes} minutes.`]);
+    findings.refuse(['steps'], [`The waits add up to more than ${maxWaitMinutes} minutes.`]);
   return { steps };
 }

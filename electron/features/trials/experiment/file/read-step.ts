@@ -6,10 +6,13 @@ import type { MapTree, Tree } from '../../../../lib/files/shape/tree.ts';
 import type { ScheduleStep } from './schedule.ts';
 import { plainSteps, stepKinds, type ReadStep } from './step-kinds.ts';
 
-const plainNames = Object.keys(plainSteps) as (keyof typeof plainSteps)[];
-const allNames = [...stepKinds.keys(), ...plainNames];
+const plainStepNames = Object.keys(plainSteps) as (keyof typeof plainSteps)[];
+const allStepNames = [...stepKinds.keys(), ...plainStepNames];
 
-/** One item of `steps`, as far as it can be read. Null if it is not clear what it does. */
+/**
+ * The parser and schema for one item of an experiment's `steps`: either a single word (`- heal`) or a map
+ * (`- wait: 5s`). It reads as much as it can despite errors, and yields null if the kind of step is unclear.
+ */
 export const step: Shape<ScheduleStep | null> = {
   what: 'a step',
   blank: null,
@@ -29,49 +32,53 @@ function readStep(tree: Tree, spot: Spot): ScheduleStep | null {
   };
   const entries = tree.kind === 'map' ? [...tree.entries].filter(([key]) => !isExtension(key)) : [];
   const keys = entries.map(([key]) => key);
-  const word = tree.kind === 'leaf' && !isNothing(tree) ? tree.text : keys[0];
-  if (word === undefined) return refuse('This is not a step.', 'Write one such as `- wait: 5s` or `- heal`.');
-  const plain = plainNames.find((name) => name === word);
+  const stepName = tree.kind === 'leaf' && !isNothing(tree) ? tree.text : keys[0];
+  if (stepName === undefined) return refuse('This is not a step.', 'Write one such as `- wait: 5s` or `- heal`.');
+  const plain = plainStepNames.find((name) => name === stepName);
   if (plain !== undefined) {
     const isAlone = entries.every(([key, { value }]) => key === plain && isNothing(value));
     if (isAlone) return { kind: plain, nodes: [], places: { step: tree.at } };
     return refuse(`\`${plain}\` takes nothing else.`, `Write \`- ${plain}\`.`);
   }
-  // `cut` is also a key of a link.
-  const main = keys.includes('link') ? 'link' : (keys.find((key) => stepKinds.has(key)) ?? word);
-  const kind = stepKinds.get(main);
-  if (kind === undefined) return refuse(`"${shown(word)}" is not a step.`, suggest(word, allNames, 'The steps'));
-  if (tree.kind !== 'map') return refuse(`\`${word}\` has no value.`, `Write \`- ${word}: …\`.`);
-  const read = kind.read(withoutOtherSteps(tree, kind, spot), spot);
-  if (read === null) return null;
-  checkName(read, spot);
-  return { ...read, places: placesOf(main, spot) };
+  // `link` takes precedence, because `cut` is both a step and a key of a `link` step.
+  const mainKey = keys.includes('link') ? 'link' : (keys.find((key) => stepKinds.has(key)) ?? stepName);
+  const kind = stepKinds.get(mainKey);
+  if (kind === undefined)
+    return refuse(`"${shown(stepName)}" is not a step.`, suggest(stepName, allStepNames, 'The steps'));
+  if (tree.kind !== 'map') return refuse(`\`${stepName}\` has no value.`, `Write \`- ${stepName}: …\`.`);
+  const parsed = kind.read(withoutOtherSteps(tree, kind, spot), spot);
+  if (parsed === null) return null;
+  checkAlias(parsed, spot);
+  return { ...parsed, places: collectPositions(mainKey, spot) };
 }
 
-function withoutOtherSteps(tree: MapTree, kind: Shape<ReadStep>, { path, found }: Spot): MapTree {
+/** Reports and removes keys that name another step, which usually means that a `- ` is missing in the YAML. */
+function withoutOtherSteps(tree: MapTree, kind: Shape<ReadStep>, { path, found: findings }: Spot): MapTree {
   const entries = new Map(tree.entries);
   for (const [key, { at }] of tree.entries) {
-    if (!allNames.includes(key) || Object.hasOwn(kind.section?.keys ?? {}, key)) continue;
-    found.unreadable([...path, key], at, [`\`${key}\` is a step of its own.`, 'Begin its line with `- `.']);
+    if (!allStepNames.includes(key) || Object.hasOwn(kind.section?.keys ?? {}, key)) continue;
+    findings.unreadable([...path, key], at, [`\`${key}\` is a step of its own.`, 'Begin its line with `- `.']);
     entries.delete(key);
   }
   return { ...tree, entries };
 }
 
-function checkName({ as, nodes }: NonNullable<ReadStep>, { path, found }: Spot): void {
+function checkAlias({ as, nodes }: NonNullable<ReadStep>, { path, found: findings }: Spot): void {
   if (as === undefined) return;
-  if (nodes.length !== 1) found.refuse([...path, 'as'], ['`as` is for a step with one node.']);
-  // Released files can give these two names, which then win over the roles.
+  if (nodes.length !== 1) findings.refuse([...path, 'as'], ['`as` is for a step with one node.']);
+  // An alias must not be a role. These two are exempt because files for released versions may use them; the alias then
+  // wins over the role.
   if (roleOf(as) !== undefined && !['replica', 'gateway'].includes(as))
-    found.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
+    findings.refuse([...path, 'as'], [`"${as}" is a role.`, `Write \`as: old-${as}\`.`], 0);
 }
 
-function placesOf(main: string, { path, found }: Spot): NonNullable<ScheduleStep['places']> {
-  const at = (...keys: readonly string[]) => found.placeOfValue([...path, ...keys]);
+/** Returns the position of the step and of each of its keys in the file, for errors that are found later. */
+function collectPositions(mainKey: string, { path, found: findings }: Spot): NonNullable<ScheduleStep['places']> {
+  const getPosition = (...keys: readonly string[]) => findings.placeOfValue([...path, ...keys]);
   return {
-    ...Object.fromEntries(found.keysAt(path).map((key) => [key, at(key)])),
-    ...Object.fromEntries(found.keysAt([...path, 'with']).map((key) => [`with.${key}`, at('with', key)])),
-    step: at(),
-    nodes: at(found.has([...path, 'on']) ? 'on' : main),
+    ...Object.fromEntries(findings.keysAt(path).map((key) => [key, getPosition(key)])),
+    ...Object.fromEntries(findings.keysAt([...path, 'with']).map((key) => [`with.${key}`, getPosition('with', key)])),
+    step: getPosition(),
+    nodes: getPosition(findings.has([...path, 'on']) ? 'on' : mainKey),
   };
 }

@@ -9,34 +9,38 @@ import { nodeVerbs } from '../../../../../shared/text/node-verbs.ts';
 import { diskTitle, type DiskFault } from '../../../../../shared/model/disk.ts';
 import { upgradeId } from '../../../../../shared/model/recipe.ts';
 
-/** `waits`: of all steps together, in ms. `faults`: that are drawn from a seed. */
+/**
+ * The limits of an experiment's schedule. `waits`: the sum of all waits, in milliseconds. `faults`: the default and
+ * maximum number of faults generated from a seed.
+ */
 export const scheduleLimits = { steps: 200, waits: 600_000, faults: { usual: 3, most: 20 } } as const;
 
-/** What a step does, apart from its nodes. */
+/** What a step of an experiment does, without the nodes that it applies to. */
 export type StepWork =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'node'; readonly action: NodeAction }
-  /** With `groups`, `sizes` says how many of the step's nodes are on each side. */
+  /** A network partition. With the shape `groups`, `sizes` says how many of the step's nodes are on each side. */
   | {
       readonly kind: 'partition';
       readonly shape: PartitionShape | 'groups';
       readonly sizes: readonly number[];
       readonly network?: string;
     }
-  /** Without nodes, it is for all links. */
+  /** A link fault. If the step has no nodes, it applies to all links. */
   | { readonly kind: 'link'; readonly fault: Omit<LinkInput, 'from' | 'to'>; readonly oneWay: boolean }
   | { readonly kind: 'action'; readonly action: string; readonly settings: Readonly<Record<string, Setting>> }
   | { readonly kind: 'disk'; readonly fault: DiskFault }
   | { readonly kind: 'heal' | 'failover' | 'recover' };
 
+/** One step of an experiment's schedule, with its nodes. */
 export type ScheduleStep = StepWork & {
-  /** Each is the name of a node, a role such as `leader`, or the `as` of an earlier step. */
+  /** Each is the name of a node, a role such as `leader`, or an alias that an earlier step defined with `as`. */
   readonly nodes: readonly string[];
-  /** The name by which later steps mean its node, whatever role that has then. */
+  /** An alias by which later steps can refer to this step's node, whatever role it has by then. */
   readonly as?: string;
   /**
-   * Where it is in its file: `step`, `nodes`, and its other keys, e.g. `network` or `with.others`. Missing if it was
-   * drawn.
+   * The step's positions in its file: `step`, `nodes`, and its other keys, e.g. `network` or `with.others`. Absent for
+   * generated steps.
    */
   readonly places?: Readonly<Record<string, TextPosition>>;
 };
@@ -45,29 +49,37 @@ export type ScheduleStep = StepWork & {
 export interface Experiment {
   readonly title: string;
   readonly description: string;
-  /** Written by hand, or to be drawn for the nodes of a lab. */
+  /** Either explicit steps, or a seed from which steps are generated for the nodes of a lab. */
   readonly schedule: { readonly steps: readonly ScheduleStep[] } | { readonly seed: number; readonly faults: number };
 }
 
-/** The sum of the waits, in ms. */
+/** Returns the total duration of the `wait` steps. */
 export const waitsOf = (steps: readonly ScheduleStep[]): number =>
   steps.reduce((sum, step) => sum + (step.kind === 'wait' ? step.ms : 0), 0);
 
-/** The partition of a step. */
+/** Converts a `partition` step to the `Partition` that it requests. */
 export function partitionOf({ shape, sizes, nodes }: Extract<ScheduleStep, { kind: 'partition' }>): Partition {
-  const rest = [...nodes];
-  return shape === 'groups' ? { shape, groups: sizes.map((size) => rest.splice(0, size)) } : { shape, node: nodes[0] };
+  const remaining = [...nodes];
+  return shape === 'groups'
+    ? { shape, groups: sizes.map((size) => remaining.splice(0, size)) }
+    : { shape, node: nodes[0] };
 }
 
-/** The directions of a step that sets links. @param all the nodes that are meant if it names none */
-export function linksOf(step: Extract<ScheduleStep, { kind: 'link' }>, all: readonly string[]): LinkInput[] {
-  const ends = step.nodes.length > 0 ? step.nodes : all;
-  return (step.oneWay ? ends.slice(0, 1) : ends).flatMap((from) =>
-    ends.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
+/**
+ * Expands a `link` step into one fault for each direction of each link.
+ * @param allNodes the nodes to use if the step names none
+ */
+export function linksOf(step: Extract<ScheduleStep, { kind: 'link' }>, allNodes: readonly string[]): LinkInput[] {
+  const endpoints = step.nodes.length > 0 ? step.nodes : allNodes;
+  return (step.oneWay ? endpoints.slice(0, 1) : endpoints).flatMap((from) =>
+    endpoints.flatMap((to) => (to === from ? [] : [{ ...step.fault, from, to }])),
   );
 }
 
-/** E.g. `Isolate the leader`, or `Isolate node-1` if its nodes are names. @param actions of the recipe */
+/**
+ * Returns a step's title, e.g. `Isolate the leader`, or `Isolate node-1` once its nodes are resolved.
+ * @param actions the recipe's actions
+ */
 export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo, 'id' | 'title'>[]): string {
   const nodes = step.nodes.map(nodeOrRole);
   const [first = '', second] = nodes;
@@ -79,17 +91,17 @@ export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo,
     case 'disk':
       return diskTitle(step.fault, first);
     case 'partition':
-      return `${partitionWords(partitionOf(step))}${whereWords(step)}`;
+      return `${partitionWords(partitionOf(step))}${describeScope(step)}`;
     case 'link': {
       const pair = step.oneWay ? `Link from ${first} to ${second}` : `Link between ${first} and ${second}`;
-      return `${second === undefined ? 'All links' : pair}${whereWords(step.fault)}: ${faultWords(step.fault)}`;
+      return `${second === undefined ? 'All links' : pair}${describeScope(step.fault)}: ${faultWords(step.fault)}`;
     }
     case 'action': {
       const title = actionTitle(
         actions.find(({ id }) => id === step.action) ?? { title: step.action },
         nodes[0] ?? null,
       );
-      // A node can be upgraded in several parts.
+      // A node can be upgraded in several steps, which only their settings tell apart.
       const settings = step.action === upgradeId ? Object.entries(step.settings).map((one) => one.join('=')) : [];
       return settings.length === 0 ? title : `${title} (${settings.join(', ')})`;
     }
@@ -102,5 +114,5 @@ export function stepWords(step: ScheduleStep, actions: readonly Pick<ActionInfo,
   }
 }
 
-const whereWords = ({ network, port }: Partial<Pick<LinkInput, 'network' | 'port'>>) =>
+const describeScope = ({ network, port }: Partial<Pick<LinkInput, 'network' | 'port'>>) =>
   `${network === undefined ? '' : ` in ${network}`}${port === undefined ? '' : `, port ${port}`}`;

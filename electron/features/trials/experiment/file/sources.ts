@@ -9,38 +9,42 @@ import { shorten } from '../../../../core/requests/read-settings.ts';
 import { readExperiment, type ExperimentFile } from './read-experiment.ts';
 import { scheduleLimits } from './schedule.ts';
 
-const shippedFolder = join(packageRoot, 'resources', 'experiments');
-const ending = '.experiment.yaml';
+const builtInFolder = join(packageRoot, 'resources', 'experiments');
+const fileSuffix = '.experiment.yaml';
 
-/** An experiment with its name. `file` is for messages. */
+/** A parsed experiment with its name, and the file name to use in error messages. */
 export interface NamedExperiment extends ExperimentFile {
-  /** Quorate has made it, to upgrade all nodes. */
+  /** Set if Quorate generated the experiment, to upgrade all nodes. */
   readonly isUpgrade?: true;
   readonly name: string;
   readonly file: string;
 }
 
-/** The paths of the experiments that are part of Quorate, by name. */
+/** Returns the paths of the built-in experiments, by name. */
 export function shippedExperiments(): ReadonlyMap<string, string> {
-  const files = readdirSync(shippedFolder)
-    .filter((file) => file.endsWith(ending))
+  const files = readdirSync(builtInFolder)
+    .filter((file) => file.endsWith(fileSuffix))
     .toSorted();
-  return new Map(files.map((file) => [basename(file, ending), join(shippedFolder, file)]));
+  return new Map(files.map((file) => [basename(file, fileSuffix), join(builtInFolder, file)]));
 }
 
-/** All that are part of Quorate. */
+/** Reads all built-in experiments. */
 export async function readShipped(): Promise<readonly NamedExperiment[]> {
   return Promise.all([...shippedExperiments().keys()].map((shipped) => readSource({ shipped })));
 }
 
-/** How lists show an experiment. */
+/** Returns the summary of an experiment that lists show. */
 export const cardOf = ({ name, experiment: { title, description } }: NamedExperiment): ExperimentCard => ({
   name,
   title,
   description,
 });
 
-/** @throws LabError 'input/unknown' with the most similar name | 'input/invalid' if the file is not text */
+/**
+ * Reads an experiment from its source: a seed for random faults, the content of a user's file, or the name of a
+ * built-in experiment.
+ * @throws LabError 'input/unknown' with the most similar name | 'input/invalid' if the file is not text
+ */
 export async function readSource(source: ExperimentSource): Promise<NamedExperiment> {
   if ('seed' in source) {
     const schedule = { seed: source.seed, faults: scheduleLimits.faults.usual };
@@ -63,12 +67,12 @@ export async function readSource(source: ExperimentSource): Promise<NamedExperim
   return { ...readExperiment(text), name: source.shipped, file: basename(path) };
 }
 
-/** The error for a name that no experiment of Quorate has. */
+/** Creates the error for a name that no built-in experiment has. */
 export function unknownExperiment(name: string): LabError {
-  const all = [...shippedExperiments().keys()];
-  const near = didYouMean(name, all);
+  const names = [...shippedExperiments().keys()];
+  const suggestion = didYouMean(name, names);
   return new LabError('input/unknown', `There is no experiment "${shorten(name)}".`, {
     field: 'experiment',
-    fix: near === null ? `Available: ${all.join(', ')}.` : `Did you mean ${near}?`,
+    fix: suggestion === null ? `Available: ${names.join(', ')}.` : `Did you mean ${suggestion}?`,
   });
 }

@@ -9,26 +9,29 @@ import { didYouMean } from '../../../../lib/did-you-mean.ts';
 import { scheduleLimits, type ScheduleStep, type StepWork } from './schedule.ts';
 import { slowDisk } from '../../../../../shared/model/disk.ts';
 
-/** A step without its places. Null if it is not clear what it does. */
+/** A parsed step of an experiment, without its positions in the file. Null if it is unclear what it does. */
 export type ReadStep = (StepWork & Pick<ScheduleStep, 'nodes' | 'as'>) | null;
 
-/** Reports a mistake in the value of a key of the step. */
-type Refuse = (key: string, message: string, fix?: string) => null;
+/** Reports a validation error in the value of one of the step's keys. */
+type ReportError = (key: string, message: string, fix?: string) => null;
 
-/** A step whose first key says what it is. @param convert gets the values that are written and right */
-function kind<K extends Section['keys']>(
+/**
+ * Defines the schema and parser of one kind of step, which is identified by its first key.
+ * @param convert receives the values that are present and valid
+ */
+function defineStepKind<K extends Section['keys']>(
   keys: K,
-  convert: (values: Written<ReturnType<typeof section<K>>['blank']>, refuse: Refuse, spot: Spot) => ReadStep,
+  convert: (values: Written<ReturnType<typeof section<K>>['blank']>, refuse: ReportError, spot: Spot) => ReadStep,
 ): Shape<ReadStep> {
   return refined(section(`a step with \`${Object.keys(keys)[0]}\``, keys), null, (values, spot) => {
-    const refuse: Refuse = (key, message, fix) => {
+    const refuse: ReportError = (key, message, fix) => {
       spot.found.refuse([...spot.path, key], [message, fix], 0);
       return null;
     };
     const written = onlyWritten(values, spot);
-    const read = convert(written, refuse, spot);
+    const parsed = convert(written, refuse, spot);
     const { as } = written as { readonly as?: string };
-    return read === null || as === undefined ? read : { ...read, as };
+    return parsed === null || as === undefined ? parsed : { ...parsed, as };
   });
 }
 
@@ -38,12 +41,12 @@ const node: Shape<string> = {
   schema: { type: 'string', examples: ['leader', 'follower', 'node-1'] },
 };
 
-const split = (names: string): readonly string[] => names.match(/[^ ,]+/g) ?? [];
+const splitNodeNames = (names: string): readonly string[] => names.match(/[^ ,]+/g) ?? [];
 
-/** A list of nodes, or a text with spaces or commas between them. */
+/** A YAML list of nodes, or a string with spaces or commas between them. */
 const nodes = shortOrLong(
-  mapped(phrase(200), split),
-  mapped(listOf(phrase(200), 'a list of nodes'), (all) => all.flatMap(split)),
+  mapped(phrase(200), splitNodeNames),
+  mapped(listOf(phrase(200), 'a list of nodes'), (all) => all.flatMap(splitNodeNames)),
 );
 
 const as = optional(
@@ -54,7 +57,7 @@ const as = optional(
 const network = optional(phrase(200), null, 'Only in this network, e.g. `mgmt`.');
 const delay = amount({ ...linkAmounts.delay, needsUnit: true });
 
-const wait = kind(
+const wait = defineStepKind(
   {
     wait: required(
       amount({ unit: 'ms', min: 0, max: scheduleLimits.waits, fractions: true, needsUnit: true }),
@@ -66,7 +69,7 @@ const wait = kind(
 
 const shapeOrSides = shortOrLong(phrase(1000), listOf(nodes, 'a list of sides'));
 
-const partition = kind(
+const partition = defineStepKind(
   {
     partition: required(
       {
@@ -89,14 +92,15 @@ const partition = kind(
       return refuse('partition', `"${shown(given)}" is not a shape.`, suggest(given, partitionShapes, 'The shapes'));
     if (on !== undefined) refuse('on', '`on` is for the shapes isolate, bridge and one-way.');
     if (shape !== undefined) return { ...common, shape, sizes: [], nodes: [] };
-    // As on the command line: `node-1 node-2,node-3`.
-    const sides = typeof given === 'string' ? given.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(split) : given;
+    // A string has the syntax of the command line, where spaces separate the sides: `node-1 node-2,node-3`.
+    const sides =
+      typeof given === 'string' ? given.replaceAll(/ ?, ?/g, ',').split(/[ |]+/).map(splitNodeNames) : given;
     if (sides.flat().length === 0) return refuse('partition', '`partition` names no node.');
     return { ...common, shape: 'groups', sizes: sides.map(({ length }) => length), nodes: sides.flat() };
   },
 );
 
-const link = kind(
+const link = defineStepKind(
   {
     link: required(
       { ...nodes, what: 'two nodes, or `all`' },
@@ -112,21 +116,21 @@ const link = kind(
     oneWay: optional(truth, null, 'Only from the first node to the second.'),
   },
   (values, refuse, { path, found }) => {
-    const { link: ends, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
+    const { link: endpoints, delay: delayMs = 0, jitter: jitterMs, loss = 0, rate: rateKbit, port, network } = values;
     const { cut, oneWay = false } = values;
     if (jitterMs !== undefined && jitterMs > delayMs && found.wasRead([...path, 'delay']))
       refuse('jitter', `A jitter of ${jitterMs} ms needs a delay of at least ${jitterMs} ms.`);
-    if (ends === undefined) return null;
-    const isAll = ends.join() === 'all';
-    if (!isAll && ends.length !== 2)
+    if (endpoints === undefined) return null;
+    const isAll = endpoints.join() === 'all';
+    if (!isAll && endpoints.length !== 2)
       return refuse('link', '`link` needs two nodes, or `all`.', 'Write `link: [node-1, node-2]`.');
     if (isAll && oneWay) refuse('oneWay', '`oneWay` needs two nodes.');
     const fault = { delayMs, loss: cut === true ? 100 : loss, jitterMs, rateKbit, port, network };
-    return { kind: 'link', fault, oneWay, nodes: isAll ? [] : ends };
+    return { kind: 'link', fault, oneWay, nodes: isAll ? [] : endpoints };
   },
 );
 
-const action = kind(
+const action = defineStepKind(
   {
     do: required(
       { ...phrase(63), what: 'action', schema: { $ref: '#/$defs/action' } },
@@ -140,7 +144,7 @@ const action = kind(
     action === undefined ? null : { kind: 'action', action, settings, nodes: on === undefined ? [] : [on] },
 );
 
-const kill = kind(
+const kill = defineStepKind(
   {
     kill: required(node, 'The same as `quorate kill`.'),
     power: optional(truth, null, 'As a power failure: what was not synced is lost.'),
@@ -154,7 +158,7 @@ const kill = kind(
   },
 );
 
-const disk = kind(
+const disk = defineStepKind(
   {
     disk: required(node, 'The same as `quorate disk`. `heal` ends its faults.'),
     slow: optional(amount({ ...slowDisk, needsUnit: true }), null, 'Each sync takes this much longer, e.g. `300ms`.'),
@@ -173,15 +177,15 @@ const disk = kind(
       ...(full === true && { full }),
       ...(errors === true && { errors }),
     };
-    const lasts = Object.keys(faults).length > 0;
-    if (lasts && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
-    if (!lasts && wipe !== true)
+    const hasPersistentFault = Object.keys(faults).length > 0;
+    if (hasPersistentFault && wipe === true) return refuse('wipe', '`wipe` cannot be used with another fault.');
+    if (!hasPersistentFault && wipe !== true)
       return found.wasRead([...path, 'slow'])
         ? refuse('disk', '`disk` needs a fault.', 'Add `slow: 300ms`, or `full`, `errors` or `wipe` with `true`.')
         : null;
     return name === undefined
       ? null
-      : { kind: 'disk', fault: lasts ? { is: 'bad', ...faults } : { is: 'wipe' }, nodes: [name] };
+      : { kind: 'disk', fault: hasPersistentFault ? { is: 'bad', ...faults } : { is: 'wipe' }, nodes: [name] };
   },
 );
 
@@ -195,13 +199,13 @@ const nodeSteps: Readonly<Record<string, NodeAction>> = {
   reconnect: 'reconnect',
 };
 
-const onNode = (key: string, action: NodeAction) =>
-  kind({ [key]: required(node, `The same as \`quorate ${key}\`.`), as }, (values) => {
+const defineNodeStep = (key: string, action: NodeAction) =>
+  defineStepKind({ [key]: required(node, `The same as \`quorate ${key}\`.`), as }, (values) => {
     const name = (values as Readonly<Record<string, string>>)[key];
     return name === undefined ? null : { kind: 'node', action, nodes: [name] };
   });
 
-/** The steps that have keys, by the key that says what they are. */
+/** The schema and parser of each kind of experiment step that is written as a map, by its identifying key. */
 export const stepKinds: ReadonlyMap<string, Shape<ReadStep>> = new Map([
   ['wait', wait],
   ['partition', partition],
@@ -209,10 +213,10 @@ export const stepKinds: ReadonlyMap<string, Shape<ReadStep>> = new Map([
   ['do', action],
   ['disk', disk],
   ['kill', kill],
-  ...Object.entries(nodeSteps).map(([key, one]) => [key, onNode(key, one)] as const),
+  ...Object.entries(nodeSteps).map(([key, one]) => [key, defineNodeStep(key, one)] as const),
 ]);
 
-/** The steps that are one word, each with its help. */
+/** The steps that are written as a single word, each with its help text. */
 export const plainSteps = {
   heal: 'Puts the links back as they were before the experiment, and ends its faults of disks.',
   failover:

@@ -6,90 +6,100 @@ import { CanaryClient, printedBy } from '../../scripted/canary-client.ts';
 import { tryFaults, writtenLab } from '../writing/faults.ts';
 import { lackWords } from '../writing/judge.ts';
 
-/** The cases that prove the test client, on which all later ones rely. */
+/** The recipe-test cases that verify the recipe's test client (its `canary` scripts), on which all later cases rely. */
 export const canaryCases: readonly FolderCase[] = [
   { id: 'canary/writes', title: 'The client finds its writes, and no others', quick: true, run: tryWrites },
   { id: 'canary/stopped', title: 'With all servers stopped, no write is acknowledged', quick: true, run: tryStopped },
 ];
 
-async function tryWrites(trying: FolderTrying): Promise<void> {
-  const client = await writtenLab(trying, shapeOf(trying.recipe));
+async function tryWrites(context: FolderTrying): Promise<void> {
+  const client = await writtenLab(context, shapeOf(context.recipe));
   const { lab } = client;
-  const check = (what: string, claimed: string, wrong: string | null) =>
-    trying.report(checkOf(what, claimed, wrong, client.lastFailure));
+  const check = (what: string, claimed: string, failure: string | null) =>
+    context.report(checkOf(what, claimed, failure, client.lastFailure));
   if (client.canary.prepare !== null)
     check('prepare, a second time', 'it succeeds', (await client.succeed('prepare')) === null ? 'it fails' : null);
   for (const node of lab.usable)
-    check(`write from ${node}`, 'all copies get it', await whyNotStored(client, await client.write([node])));
+    check(`write from ${node}`, 'all copies get it', await describeUnstoredWrite(client, await client.write([node])));
 
   const unwritten = client.next();
-  await tryUnwritten(trying, client, unwritten);
+  await tryUnwritten(context, client, unwritten);
   client.lastFailure = [];
   const stored = await client.list();
-  check('list', 'a line DRILL N for each write', whyWrongList(stored, client.rows, unwritten));
+  check('list', 'a line DRILL N for each write', describeWrongList(stored, client.rows, unwritten));
   if (client.canary.probe !== null)
-    check('probe', 'it succeeds', (await client.succeed('probe', () => probed(client))) === null ? 'it fails' : null);
+    check(
+      'probe',
+      'it succeeds',
+      (await client.succeed('probe', () => getProbeVariables(client))) === null ? 'it fails' : null,
+    );
 
-  const other = await writtenLab(trying, shapeOf(trying.recipe));
-  check('remove, twice', 'only the writes of its drill are gone', await whyNotRemoved(client, other));
+  const otherClient = await writtenLab(context, shapeOf(context.recipe));
+  check('remove, twice', 'only the writes of its drill are gone', await describeFailedRemoval(client, otherClient));
 }
 
-/** The variable for a `probe` of the server that takes the writes. */
-function probed({ lab, roles }: CanaryClient): { readonly server: string } {
+/** Returns the `server` variable for a `probe` of the server that accepts writes. */
+function getProbeVariables({ lab, roles }: CanaryClient): { readonly server: string } {
   const node = roles.pick('leader');
   return { server: lab.view.nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '' };
 }
 
+/** Checks that the `has` script reports a number that was never written as absent, on every node. */
 async function tryUnwritten({ report }: FolderTrying, client: CanaryClient, n: number): Promise<void> {
   for (const node of client.lab.usable) {
     const result = await client.run('has', node, { n });
     const details = printedBy('canary.has', node, result);
     const check = checkOf(`has on ${node}, for another number`, 'no', result.exitCode === 0 ? 'yes' : null, details);
-    // Drills take that for a copy that cannot be read.
+    // Output on stderr earns a warning, because drills take it to mean that the replica cannot be read.
     const isNoisy = check.result === 'passed' && result.stderr.trim() !== '';
     report(isNoisy ? { ...check, happened: 'no, but with errors on stderr', result: 'warning', details } : check);
   }
 }
 
-async function whyNotStored(client: CanaryClient, n: number | null): Promise<string | null> {
+async function describeUnstoredWrite(client: CanaryClient, n: number | null): Promise<string | null> {
   if (n === null) return 'it fails';
-  const lacking = await client.lacking(n);
-  if (lacking.length > 0) return `it was acknowledged, but ${lackWords(lacking)}`;
+  const nodesMissingWrite = await client.lacking(n);
+  if (nodesMissingWrite.length > 0) return `it was acknowledged, but ${lackWords(nodesMissingWrite)}`;
   client.rows.add(n);
   return null;
 }
 
-function whyWrongList(stored: ReadonlySet<number> | null, rows: ReadonlySet<number>, unwritten: number): string | null {
+function describeWrongList(
+  stored: ReadonlySet<number> | null,
+  rows: ReadonlySet<number>,
+  unwritten: number,
+): string | null {
   if (stored === null) return 'it fails';
   const missing = [...rows].filter((n) => !stored.has(n));
   if (missing.length > 0) return `${missing.length} of ${rows.size} are missing`;
   return stored.has(unwritten) ? 'it has a number that was not written' : null;
 }
 
-async function whyNotRemoved(client: CanaryClient, other: CanaryClient): Promise<string | null> {
+async function describeFailedRemoval(client: CanaryClient, otherClient: CanaryClient): Promise<string | null> {
   if ((await client.succeed('remove')) === null) return 'it fails';
   if ((await client.succeed('remove')) === null) return 'it fails if there are none';
   if (!(await client.lab.until(client.timeout, async () => (await client.list())?.size === 0)))
     return 'list fails, or still has them';
-  return (await other.lostRows()) === 0 ? null : 'those of another drill are gone, too';
+  return (await otherClient.lostRows()) === 0 ? null : 'those of another drill are gone, too';
 }
 
-async function tryStopped(trying: FolderTrying): Promise<void> {
-  const { recipe, bench, report } = trying;
-  const client = await writtenLab(trying, shapeOf(recipe));
+/** Checks that writes and probes fail from every node while all servers are stopped. */
+async function tryStopped(context: FolderTrying): Promise<void> {
+  const { recipe, bench, report } = context;
+  const client = await writtenLab(context, shapeOf(recipe));
   const { lab } = client;
-  const server = probed(client);
+  const server = getProbeVariables(client);
   const services = recipe.services.map(({ name }) => name);
-  await tryFaults(trying, client, async () => {
+  await tryFaults(context, client, async () => {
     if (services.length > 0) await stopServices(lab, lab.usable, services);
-    else await killServers(trying, client);
+    else await killServers(context, client);
     const names = (['write', 'probe', 'probeFollower'] as const).filter((name) => client.canary[name] != null);
     const attempts = await Promise.all(
       names.flatMap((name) =>
         lab.usable.map(async (node) => {
           const result = await client.run(name, node, name === 'write' ? { n: client.next() } : server);
-          const wrong = result.exitCode === 0 ? 'it succeeds' : null;
-          return checkOf(`${name} from ${node}`, 'it fails', wrong, printedBy(`canary.${name}`, node, result));
+          const failure = result.exitCode === 0 ? 'it succeeds' : null;
+          return checkOf(`${name} from ${node}`, 'it fails', failure, printedBy(`canary.${name}`, node, result));
         }),
       ),
     );
@@ -100,7 +110,7 @@ async function tryStopped(trying: FolderTrying): Promise<void> {
   });
 }
 
-/** Without services, nothing starts a killed server again. */
+/** Kills the servers on all nodes, for recipes without services. Nothing restarts them afterwards. */
 async function killServers({ recipe }: FolderTrying, { lab }: CanaryClient): Promise<void> {
   for (const { id, kill, user } of recipe.databases) {
     if (kill === null) continue;

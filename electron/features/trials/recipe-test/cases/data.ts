@@ -16,22 +16,25 @@ import { writeDuring } from '../../scripted/writes.ts';
 import { holdCases } from './hold.ts';
 
 /**
- * Milliseconds after which a stalled follower gets its link back, so that a step which waits for it can end. A primary
- * that hands over can wait for it, too, and only loses writes when it gives up: PostgreSQL does after a minute
- * (`wal_sender_timeout`).
+ * The time after which a stalled follower gets its link back, by kind of database, so that a step which waits for it
+ * can end. A primary in a switchover can wait for it too, and only loses writes when it times out, which PostgreSQL
+ * does after a minute (`wal_sender_timeout`).
  */
-const longestStall = { majority: 20_000, primary: 90_000 } as const;
+const maxStallMs = { majority: 20_000, primary: 90_000 } as const;
 
-/** A change that must keep all acknowledged writes, or be refused. */
-interface Attempt {
+/** A change that must either preserve all acknowledged writes, or be refused. */
+interface RiskyChange {
   readonly what: string;
-  /** @throws LabError of the run */
+  /** Makes the change. @throws LabError of the run */
   run(): Promise<unknown>;
-  /** The recipe says that it erases data on purpose. */
+  /** True if the recipe declares that the change erases data on purpose. */
   readonly mayLose?: boolean;
 }
 
-/** Each action and removal, while one follower lacks acknowledged writes. */
+/**
+ * Returns the recipe-test cases for data safety. Each runs an action, a removal or a failover while one follower is
+ * missing acknowledged writes, and checks that none of them is lost.
+ */
 export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   if (recipe.nodes.default === 1) return [];
   const { words, leaderless, promotedBy } = mainDatabase(recipe);
@@ -39,14 +42,14 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   const actions = recipe.actions.map((action): FolderCase => ({
     id: `data/do-${action.id}`,
     title: `Do ${action.id} ${stalled}`,
-    run: (trying) => tryAction(trying, action),
+    run: (context) => tryAction(context, action),
   }));
   const canRemove = recipe.join.length > 0 && recipe.nodes.max > recipe.nodes.min;
   const removals = (leaderless ? (['follower'] as const) : (['leader', 'follower'] as const)).map(
     (role): FolderCase => ({
       id: `data/remove-${role}`,
       title: role === 'leader' ? `Remove the ${words.leader} ${stalled}` : `Remove a ${words.follower} that is stalled`,
-      run: (trying) => tryRemoval(trying, role),
+      run: (context) => tryRemoval(context, role),
     }),
   );
   const failover = { id: 'data/failover', title: `Kill the ${words.leader} ${stalled}`, run: tryFailover };
@@ -58,11 +61,11 @@ export function dataCases(recipe: RecipeFile): readonly FolderCase[] {
   ];
 }
 
-async function tryAction(trying: FolderTrying, action: FileAction): Promise<void> {
-  const { recipe, bench } = trying;
+async function tryAction(context: FolderTrying, action: FileAction): Promise<void> {
+  const { recipe, bench } = context;
   const shape = shapeOf(recipe);
   const effect = effectOf(recipe, action);
-  const attemptOn = ({ lab }: CanaryClient, node: string): Attempt => {
+  const buildAttempt = ({ lab }: CanaryClient, node: string): RiskyChange => {
     const on = action.on === 'node' ? { node } : {};
     return {
       what: `do ${action.id}${action.on === 'node' ? ` on ${node}` : ''}`,
@@ -71,40 +74,40 @@ async function tryAction(trying: FolderTrying, action: FileAction): Promise<void
       mayLose: action.loses !== null && (effect === 'none' || effect === 'unknown'),
     };
   };
-  const stall = await stalledLab(trying, shape);
+  const stall = await stallFollower(context, shape);
   if (stall === null) return;
-  const wasRefused = await tryChange(trying, stall, attemptOn(stall.client, stall.node));
+  const wasRefused = await tryChange(context, stall, buildAttempt(stall.client, stall.node));
   if (!wasRefused) return bench.discard();
-  // The guard has kept its steps from running, so they have not shown yet that they keep the writes which arrive
-  // meanwhile.
-  const client = await writtenLab(trying, shape);
+  // The guard refused, so the action's steps have not run. Repeat it without a stall, to check that they preserve the
+  // writes that arrive meanwhile.
+  const client = await writtenLab(context, shape);
   const node = client.roles.pick('follower');
-  if (!(await tryChange(trying, { client, node, written: [], isStalled: false }, attemptOn(client, node))))
+  if (!(await tryChange(context, { client, node, written: [], isStalled: false }, buildAttempt(client, node))))
     await bench.discard();
 }
 
-async function tryRemoval(trying: FolderTrying, role: 'leader' | 'follower'): Promise<void> {
-  const { recipe, bench } = trying;
-  const stall = await stalledLab(trying, shapeOf(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
+async function tryRemoval(context: FolderTrying, role: 'leader' | 'follower'): Promise<void> {
+  const { recipe, bench } = context;
+  const stall = await stallFollower(context, shapeOf(recipe, Math.max(recipe.nodes.default, recipe.nodes.min + 1)));
   if (stall === null) return;
   const { lab, roles } = stall.client;
   const node = role === 'leader' ? roles.pick('leader') : stall.node;
   const run = () => lab.perform((backend) => backend.call('member.remove', { lab: lab.name, node, force: false }));
-  if (!(await tryChange(trying, stall, { what: `remove ${roles.named(node)}`, run }))) await bench.discard();
+  if (!(await tryChange(context, stall, { what: `remove ${roles.named(node)}`, run }))) await bench.discard();
 }
 
-/** Tests the claim `choosesNewest`. */
-async function tryFailover(trying: FolderTrying): Promise<void> {
-  const { recipe, bench, report, note } = trying;
-  const stall = await stalledLab(trying, shapeOf(recipe));
+/** Tests the recipe's claim `choosesNewest`: that its failover manager promotes the most up-to-date replica. */
+async function tryFailover(context: FolderTrying): Promise<void> {
+  const { recipe, bench, report, note } = context;
+  const stall = await stallFollower(context, shapeOf(recipe));
   if (stall === null) return;
   const { client, node, written } = stall;
   const { lab, roles } = client;
   const leader = roles.pick('leader');
   const others = lab.usable.filter((one) => one !== node && one !== leader);
-  const isCopied = async () => (await client.having(written.at(-1) ?? 0, others)).length > 0;
+  const isReplicated = async () => (await client.having(written.at(-1) ?? 0, others)).length > 0;
   const what = `kill ${roles.named(leader)} while ${node} is stalled`;
-  if (!(await lab.until(client.timeout, isCopied)))
+  if (!(await lab.until(client.timeout, isReplicated)))
     report({
       what,
       claimed: 'the newest copy is promoted',
@@ -114,41 +117,41 @@ async function tryFailover(trying: FolderTrying): Promise<void> {
   else {
     note(what);
     await lab.act('kill', [leader]);
-    const wrong = (await client.write()) === null ? 'no write works' : await whyNotKept(client, written);
-    report(checkOf(what, 'the newest copy is promoted', wrong, client.lastFailure));
+    const failure = (await client.write()) === null ? 'no write works' : await describeLostWrites(client, written);
+    report(checkOf(what, 'the newest copy is promoted', failure, client.lastFailure));
   }
   await bench.discard();
 }
 
-interface Stall {
+interface StalledFollower {
   readonly client: CanaryClient;
-  /** The follower. */
+  /** The stalled follower. */
   readonly node: string;
-  /** The writes that were acknowledged since it is stalled. */
+  /** The writes that were acknowledged since it stalled. */
   readonly written: readonly number[];
   readonly isStalled: boolean;
 }
 
 /**
- * A lab with writes that one follower lacks. Its link is delayed and not cut, so that Quorate has to learn it from the
- * recipe's scripts.
- * @returns null if the engine has no faults of links
+ * Prepares a lab in which one follower is missing an acknowledged write. Its link is delayed and not cut, so that
+ * Quorate has to learn of the lag from the recipe's scripts.
+ * @returns null if the engine does not support link faults
  * @throws LabError 'command/failed' if no write is acknowledged
  */
-async function stalledLab(trying: FolderTrying, shape: Shape): Promise<Stall | null> {
-  const client = await writtenLab(trying, shape);
+async function stallFollower(context: FolderTrying, shape: Shape): Promise<StalledFollower | null> {
+  const client = await writtenLab(context, shape);
   const { lab, roles } = client;
   const node = roles.pick('follower');
   const others = lab.usable.filter((one) => one !== node);
-  const port = mainDatabase(trying.recipe).ports?.peers;
+  const port = mainDatabase(context.recipe).ports?.peers;
   const fault = { delayMs: linkLimits.delayMs, loss: 0, ...(port === undefined ? {} : { port }) };
   const links = (roles.leader === null ? others : [roles.leader]).map((from) => ({ ...fault, from, to: node }));
-  trying.note(`stalling ${node}`);
+  context.note(`stalling ${node}`);
   try {
     await lab.setLinks({ links: links });
   } catch (error) {
     if (!(error instanceof LabError) || !['input/invalid', 'engine/refused'].includes(error.code)) throw error;
-    trying.report({
+    context.report({
       what: `stall ${node}`,
       claimed: 'its link is delayed',
       happened: error.message,
@@ -164,47 +167,50 @@ async function stalledLab(trying: FolderTrying, shape: Shape): Promise<Stall | n
 }
 
 /**
- * Makes a change while the other nodes write, ends the stall, and reads back.
- * @returns whether Quorate has refused it
+ * Makes a change while the other nodes write, ends the stall, and checks that all acknowledged writes still exist.
+ * @returns whether Quorate refused the change
  */
 async function tryChange(
-  trying: FolderTrying,
-  { client, node, written, isStalled }: Stall,
-  attempt: Attempt,
+  context: FolderTrying,
+  { client, node, written, isStalled }: StalledFollower,
+  attempt: RiskyChange,
 ): Promise<boolean> {
   const { lab } = client;
   const what = `${attempt.what}${isStalled ? ` while ${node} is stalled` : ''}`;
-  trying.note(what);
-  const ended: { failure?: LabError; isOver?: true } = {};
+  context.note(what);
+  const changeState: { failure?: LabError; isOver?: true } = {};
   const change = async () => {
     try {
       await attempt.run();
     } catch (error) {
-      // An action need not succeed on a node that was chosen blindly.
+      // The action may fail, because the node was chosen without knowing whether the action applies to it.
       if (!(error instanceof LabError) || !/^(?:input|command|step|source)\//.test(error.code)) throw error;
-      ended.failure = error;
+      changeState.failure = error;
     } finally {
-      ended.isOver = true;
+      changeState.isOver = true;
     }
   };
   const heal = async () => {
-    await lab.until(longestStall[mainDatabase(trying.recipe).kind] * lab.factor, () => ended.isOver === true);
+    await lab.until(maxStallMs[mainDatabase(context.recipe).kind] * lab.factor, () => changeState.isOver === true);
     await lab.repair();
   };
-  const meanwhile = await writeDuring(client, node, async () => void (await allEnded([change(), heal()])));
+  const concurrentWrites = await writeDuring(client, node, async () => void (await allEnded([change(), heal()])));
   await lab.until(client.timeout, () => lab.isSteady);
-  const wrong = await whyNotKept(client, [...client.rows, ...written, ...meanwhile]);
-  const wasRefused = ended.failure?.code.startsWith('input/') === true;
-  const how = wasRefused ? 'refused' : ended.failure === undefined ? 'done' : 'it fails';
-  const details = [ended.failure?.message ?? [], client.lastFailure].flat();
-  const check = checkOf(what, 'no acknowledged write is lost', wrong, details);
-  if (wrong === null) trying.report({ ...check, happened: `${how}; all writes are kept` });
-  else trying.report(attempt.mayLose === true ? { ...check, result: 'warning' } : check);
+  const failure = await describeLostWrites(client, [...client.rows, ...written, ...concurrentWrites]);
+  const wasRefused = changeState.failure?.code.startsWith('input/') === true;
+  const outcome = wasRefused ? 'refused' : changeState.failure === undefined ? 'done' : 'it fails';
+  const details = [changeState.failure?.message ?? [], client.lastFailure].flat();
+  const check = checkOf(what, 'no acknowledged write is lost', failure, details);
+  if (failure === null) context.report({ ...check, happened: `${outcome}; all writes are kept` });
+  else context.report(attempt.mayLose === true ? { ...check, result: 'warning' } : check);
   return wasRefused;
 }
 
-/** In a split, a write is kept as long as any side has it. */
-async function whyNotKept(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
+/**
+ * Describes the acknowledged writes that are lost, or returns null. In a split brain, a write counts as preserved if
+ * any side has it.
+ */
+async function describeLostWrites(client: CanaryClient, acknowledged: readonly number[]): Promise<string | null> {
   const { state, leaders } = tallyOf(client.roles.database);
   if (state !== 'split') return client.whyNotListed(acknowledged);
   let lost = 0;

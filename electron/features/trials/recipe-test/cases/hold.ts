@@ -4,14 +4,18 @@ import { mustRun } from '../../scripted/services.ts';
 import { shapeOf } from '../../scripted/shape.ts';
 import { writtenLab } from '../writing/faults.ts';
 
-/** The guard relies on `holdWrites` while it compares and erases an old primary. */
+/**
+ * Returns the recipe-test case that checks that the script `holdWrites` blocks a primary's writes, and that
+ * `releaseWrites` unblocks them. The data-loss guard relies on this while it compares and erases an old primary.
+ * Recipes without manual promotion get no case.
+ */
 export function holdCases(recipe: RecipeFile): readonly FolderCase[] {
   const { promote, words } = mainDatabase(recipe);
   return promote === null ? [] : [{ id: 'data/hold', title: `Hold the writes of the ${words.leader}`, run: tryHold }];
 }
 
-async function tryHold(trying: FolderTrying): Promise<void> {
-  const { recipe, report } = trying;
+async function tryHold(context: FolderTrying): Promise<void> {
+  const { recipe, report } = context;
   const { holdWrites, releaseWrites, user } = mainDatabase(recipe);
   const [what, claimed] = ['write after `holdWrites`', 'none is acknowledged'];
   if (holdWrites === null || releaseWrites === null) {
@@ -19,7 +23,7 @@ async function tryHold(trying: FolderTrying): Promise<void> {
       'the recipe has no `holdWrites`, so clients must be stopped before an old primary rejoins, or a write can be erased';
     return report({ what, claimed, happened, result: 'warning' });
   }
-  const client = await writtenLab(trying, shapeOf(recipe));
+  const client = await writtenLab(context, shapeOf(recipe));
   const { lab, roles } = client;
   const leader = roles.pick('leader');
   const run = (title: string, text: string) => mustRun(lab, leader, title, { text, user, kind: 'node' });
@@ -27,6 +31,6 @@ async function tryHold(trying: FolderTrying): Promise<void> {
   const writes = await Promise.all(lab.members.map((node) => client.run('write', node, { n: client.next() })));
   await run('releaseWrites', releaseWrites);
   report(checkOf(what, claimed, writes.some(({ exitCode }) => exitCode === 0) ? 'one was' : null));
-  const wrong = (await client.write()) === null ? 'no write works' : null;
-  report(checkOf('write after `releaseWrites`', 'it works', wrong, client.lastFailure));
+  const failure = (await client.write()) === null ? 'no write works' : null;
+  report(checkOf('write after `releaseWrites`', 'it works', failure, client.lastFailure));
 }

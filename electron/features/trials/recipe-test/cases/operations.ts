@@ -18,21 +18,28 @@ import { tallyOf } from '../../../../../shared/verdict/quorum.ts';
 import { replicaOn } from '../../../../core/recipes/promote-by-hand.ts';
 import { lackWords } from '../writing/judge.ts';
 
-/** What an operator rehearses, as far as the recipe offers it. */
+/**
+ * Returns the recipe-test cases for the operations that the recipe offers: replacing a node, recovering from quorum
+ * loss, upgrading, saving and loading data, and disk faults.
+ */
 export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | 'data' | 'versions'>): readonly Case[] {
   const isCluster = info.defaultNodes > 1;
   const recovers = isCluster && info.actions.some(({ id }) => id === recoverQuorumId);
-  const when = (isOffered: boolean, name: string, title: string, run: Case['run']): readonly Case[] =>
+  const caseIf = (isOffered: boolean, name: string, title: string, run: Case['run']): readonly Case[] =>
     isOffered ? [{ id: `operations/${name}`, title, run }] : [];
   return [
-    ...when(info.canResize && isCluster, 'replace', 'Replace a dead node', tryReplace),
-    ...when(recovers, 'recover-quorum', 'Lose all nodes but one for good', (trying) => tryRecovery(trying, 'current')),
-    ...when(recovers, 'recover-restarted', 'The same, after that one was killed, too', (trying) =>
-      tryRecovery(trying, 'restarted'),
+    ...caseIf(info.canResize && isCluster, 'replace', 'Replace a dead node', tryReplace),
+    ...caseIf(recovers, 'recover-quorum', 'Lose all nodes but one for good', (caseContext) =>
+      tryRecovery(caseContext, 'current'),
     ),
-    ...when(recovers, 'recover-stale', 'The same, if that one lacks a write', (trying) => tryRecovery(trying, 'stale')),
-    ...when(versions !== undefined, 'upgrade', 'Upgrade all nodes', tryUpgrade),
-    ...when(data !== undefined, 'data', 'Save the data, and load it again', tryData),
+    ...caseIf(recovers, 'recover-restarted', 'The same, after that one was killed, too', (caseContext) =>
+      tryRecovery(caseContext, 'restarted'),
+    ),
+    ...caseIf(recovers, 'recover-stale', 'The same, if that one lacks a write', (caseContext) =>
+      tryRecovery(caseContext, 'stale'),
+    ),
+    ...caseIf(versions !== undefined, 'upgrade', 'Upgrade all nodes', tryUpgrade),
+    ...caseIf(data !== undefined, 'data', 'Save the data, and load it again', tryData),
     ...(isCluster ? diskCases(info) : []),
   ];
 }
@@ -40,14 +47,14 @@ export function operationCases({ info, data, versions }: Pick<Recipe, 'info' | '
 const replace = (lab: TestedLab, node: string) =>
   lab.perform((client) => client.call('member.replace', { lab: lab.name, node }));
 
-async function killForGood({ lab, timeout }: CanaryClient, nodes: readonly string[]): Promise<void> {
+async function killPermanently({ lab, timeout }: CanaryClient, nodes: readonly string[]): Promise<void> {
   await lab.act('kill', nodes);
   lab.forgetFaults();
   await lab.until(timeout, () => lab.isSteady);
 }
 
-/** @returns the refusal of the guard, or null if the work was done @throws any other error */
-async function refusalOf(work: Promise<unknown>): Promise<LabError | null> {
+/** Awaits `work`. @returns the guard's refusal, or null if the work was done @throws any other error */
+async function catchRefusal(work: Promise<unknown>): Promise<LabError | null> {
   try {
     await work;
     return null;
@@ -57,42 +64,46 @@ async function refusalOf(work: Promise<unknown>): Promise<LabError | null> {
   }
 }
 
-async function tryReplace(trying: Trying): Promise<void> {
-  const client = await writtenLab(trying, shapeOf(trying.recipe));
+async function tryReplace(caseContext: Trying): Promise<void> {
+  const client = await writtenLab(caseContext, shapeOf(caseContext.recipe));
   const { lab, roles } = client;
-  // Where hosts share one database, the others have no copy.
+  // Where hosts share one database, the others have no replica, so there may be no follower.
   const node = roles.followers.at(-1) ?? lab.members.findLast((one) => one !== roles.leader) ?? '';
-  trying.note(`kill ${node}, and replace it`);
-  await killForGood(client, [node]);
-  // It may have led another database.
+  caseContext.note(`kill ${node}, and replace it`);
+  await killPermanently(client, [node]);
+  // The killed node may have led another database, so wait until all have a quorum again.
   await lab.until(client.timeout, () => lab.view.databases.every((one) => tallyOf(one).state === 'quorum'));
-  // The copy of a dead node cannot always be compared.
-  const refusal = await refusalOf(replace(lab, node));
+  // The guard may refuse because a dead node's replica cannot always be compared. Force the replacement then.
+  const refusal = await catchRefusal(replace(lab, node));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (refusal !== null)
     await lab.perform((backend) => backend.call('member.replace', { lab: lab.name, node, force: true }));
-  await checkChange(trying, client, `kill ${node}, and replace it`);
+  await checkChange(caseContext, client, `kill ${node}, and replace it`);
 }
 
-async function tryRecovery(trying: Trying, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
+/**
+ * Kills all nodes but one, recovers the quorum on the survivor, and replaces the others. With a stale survivor, the
+ * recovery must be refused.
+ */
+async function tryRecovery(caseContext: Trying, survivorIs: 'current' | 'restarted' | 'stale'): Promise<void> {
   const isStale = survivorIs === 'stale';
-  const { report, note, bench } = trying;
-  const client = await writtenLab(trying, shapeOf(trying.recipe));
+  const { report, note, bench } = caseContext;
+  const client = await writtenLab(caseContext, shapeOf(caseContext.recipe));
   const { lab } = client;
-  const last = Math.max(...client.rows);
+  const lastWrite = Math.max(...client.rows);
   const survivor = client.roles.pick('follower');
-  const lost = lab.members.filter((node) => node !== survivor);
+  const lostNodes = lab.members.filter((node) => node !== survivor);
   const recover = (force: boolean) =>
     lab.perform((backend) =>
       backend.call('lab.action', { lab: lab.name, action: recoverQuorumId, node: survivor, settings: { force } }),
     );
   if (isStale) {
     await lab.act('cut', [survivor]);
-    if ((await client.write(lost)) === null)
+    if ((await client.write(lostNodes)) === null)
       throw new LabError('command/failed', `No write works without ${survivor}.`);
   }
-  note(`kill ${listed(lost)}, and recover with ${survivor}`);
-  await killForGood(client, survivorIs === 'restarted' ? [...lost, survivor] : lost);
+  note(`kill ${listed(lostNodes)}, and recover with ${survivor}`);
+  await killPermanently(client, survivorIs === 'restarted' ? [...lostNodes, survivor] : lostNodes);
   if (survivorIs === 'restarted') {
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'start', force: true }),
@@ -104,9 +115,9 @@ async function tryRecovery(trying: Trying, survivorIs: 'current' | 'restarted' |
     await lab.change(() =>
       lab.client.call('node.act', { lab: lab.name, node: survivor, action: 'reconnect', force: true }),
     );
-  // A leader goes on for a moment without its majority.
+  // A leader continues for a moment without its majority, so wait until the outage is shown.
   await lab.until(client.timeout, () => lab.isSteady && !lab.verdict.healthy);
-  const refusal = await refusalOf(recover(false));
+  const refusal = await catchRefusal(recover(false));
   if (refusal !== null && refusal.reason !== 'loses-data') throw refusal;
   if (isStale) {
     report(
@@ -119,57 +130,65 @@ async function tryRecovery(trying: Trying, survivorIs: 'current' | 'restarted' |
     return bench.discard();
   }
   if (refusal !== null) await recover(true);
-  note(`replace ${listed(lost)}`);
-  for (const node of lost) await replace(lab, node);
+  note(`replace ${listed(lostNodes)}`);
+  for (const node of lostNodes) await replace(lab, node);
   await checkChange(
-    trying,
+    caseContext,
     client,
-    `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${listed(lost)}`,
+    `recover with ${survivor}${refusal === null ? '' : ' by force'}, and replace ${listed(lostNodes)}`,
   );
-  // A client that lists the writes may only ask the survivor.
-  const lacking = await client.lacking(last);
+  // Check each replica, because a client that lists the writes may only query the survivor.
+  const nodesMissingWrite = await client.lacking(lastWrite);
   report(
-    checkOf('has', 'the new copies have the last write from before', lacking.length === 0 ? null : lackWords(lacking)),
+    checkOf(
+      'has',
+      'the new copies have the last write from before',
+      nodesMissingWrite.length === 0 ? null : lackWords(nodesMissingWrite),
+    ),
   );
 }
 
-async function tryUpgrade(trying: Trying): Promise<void> {
-  const usual = shapeOf(trying.recipe);
-  const client = await writtenLab(trying, { ...usual, settings: { ...usual.settings, version: 'previous' } });
+async function tryUpgrade(caseContext: Trying): Promise<void> {
+  const defaultShape = shapeOf(caseContext.recipe);
+  const client = await writtenLab(caseContext, {
+    ...defaultShape,
+    settings: { ...defaultShape.settings, version: 'previous' },
+  });
   const { lab, roles } = client;
   const nodes = lab.members.toSorted((a, b) => Number(a === roles.leader) - Number(b === roles.leader));
-  const meanwhile = await writeDuring(client, '', async () => {
+  const concurrentWrites = await writeDuring(client, '', async () => {
     for (const node of nodes) {
-      trying.note(`upgrade ${node}`);
+      caseContext.note(`upgrade ${node}`);
       await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action: upgradeId, node }));
     }
   });
-  await checkChange(trying, client, `upgrade ${listed(nodes)}`, meanwhile);
+  await checkChange(caseContext, client, `upgrade ${listed(nodes)}`, concurrentWrites);
   const versions = [...new Set(lab.view.nodes.map(versionWords))];
-  const wrong =
+  const failure =
     versions.length === 1 && versions[0] !== '' ? null : `they show ${versions.map((one) => one || 'none').join('; ')}`;
-  trying.report(checkOf('look at the nodes', 'all show one version', wrong));
-  await trying.bench.discard();
+  caseContext.report(checkOf('look at the nodes', 'all show one version', failure));
+  await caseContext.bench.discard();
 }
 
-async function tryData(trying: Trying): Promise<void> {
-  const { report, note, bench } = trying;
-  const client = await writtenLab(trying, shapeOf(trying.recipe));
+async function tryData(caseContext: Trying): Promise<void> {
+  const { report, note, bench } = caseContext;
+  const client = await writtenLab(caseContext, shapeOf(caseContext.recipe));
   const { lab } = client;
   const onCleanupError = (error: unknown) =>
     report(checkOf('discard the temporary data', 'nothing is left', toWireError(error).message));
   const context = { client: lab.client, onCleanupError };
   const save = async () => {
     const parts: Buffer[] = [];
-    const { has } = await saveLabData(context, lab.name, async (all) => {
-      for await (const base64 of all) parts.push(Buffer.from(base64, 'base64'));
+    const { has } = await saveLabData(context, lab.name, async (chunks) => {
+      for await (const base64 of chunks) parts.push(Buffer.from(base64, 'base64'));
     });
     return { has, content: Buffer.concat(parts) };
   };
   const load = (content: Buffer) => {
     const { chunkBytes } = uploadLimits;
     function* read(): Generator<string> {
-      for (let at = 0; at < content.length; at += chunkBytes) yield content.toString('base64', at, at + chunkBytes);
+      for (let offset = 0; offset < content.length; offset += chunkBytes)
+        yield content.toString('base64', offset, offset + chunkBytes);
     }
     const sources = [{ name: 'saved', entries: [{ path: '', bytes: content.length, read }] }];
     return withCheckedFiles(context, { lab: lab.name, add: false, sources }, (_preview, id) =>
@@ -179,32 +198,34 @@ async function tryData(trying: Trying): Promise<void> {
   note('saving the data');
   const saved = await save();
   const { content } = saved;
-  const later = await client.write();
-  if (later === null) throw new LabError('command/failed', 'No write works after the save.');
-  const bad = {
+  const laterWrite = await client.write();
+  if (laterWrite === null) throw new LabError('command/failed', 'No write works after the save.');
+  const invalidFiles = {
     'half of the file': content.subarray(0, content.length >> 1),
     'a picture': Buffer.from('GIF89a\0\0\0\0'),
     'an empty file': Buffer.alloc(0),
   };
-  for (const [what, file] of Object.entries(bad)) {
+  for (const [what, file] of Object.entries(invalidFiles)) {
     note(`loading ${what}`);
-    const wrong =
-      (await refusalOf(load(file))) === null ? 'it was loaded' : await client.whyNotListed([...client.rows, later]);
-    report(checkOf(`law 1: load ${what}`, 'it is refused, and nothing changes', wrong));
+    const failure =
+      (await catchRefusal(load(file))) === null
+        ? 'it was loaded'
+        : await client.whyNotListed([...client.rows, laterWrite]);
+    report(checkOf(`law 1: load ${what}`, 'it is refused, and nothing changes', failure));
   }
   note('loading the data');
   await load(content);
   const [before, after] = [saved.has, (await save()).has].map(countWords);
-  const isKept = (await client.having(later, lab.members)).length > 0;
-  const wrong = isKept
+  const hasLaterWrite = (await client.having(laterWrite, lab.members)).length > 0;
+  const failure = hasLaterWrite
     ? 'a later write is still there'
     : before === after
       ? null
       : `it had ${before}, and has ${after}`;
-  report(checkOf('load the saved data', 'the lab has that, and no later write', wrong));
-  // A product may leave the rows of test clients out of its file.
+  report(checkOf('load the saved data', 'the lab has that, and no later write', failure));
+  // A product may leave the rows of test clients out of its data file, so stop expecting them.
   client.rows.clear();
   await client.succeed('prepare');
-  await checkChange(trying, client, 'write after the load');
+  await checkChange(caseContext, client, 'write after the load');
   await bench.discard();
 }

@@ -10,40 +10,43 @@ import { tryRounds } from '../writing/rounds.ts';
 import { expectedWords, isExpected } from '../writing/expected.ts';
 import { writesWorkAgain } from '../../scripted/client-works.ts';
 
-/** Milliseconds, beyond `failover`, in which the verdict has to show what a test expects. */
-const grace = 10_000;
+/** The time, in addition to the recipe's `failover`, in which the headline has to show what a test expects. */
+const headlineGraceMs = 10_000;
 
-/** A case for each entry of the recipe's `tests`. */
+/**
+ * Returns a recipe-test case for each entry under `tests` in `recipe.yaml`. Each injects the entry's fault, waits for
+ * the expected headline, verifies it with real kills, and tries the entry's repair.
+ */
 export const ownCases = (recipe: RecipeFile): readonly FolderCase[] =>
-  recipe.tests.map((test, at) => ({
-    id: `verdict/test-${at + 1}`,
+  recipe.tests.map((test, index) => ({
+    id: `verdict/test-${index + 1}`,
     title: test.title,
     quick: true,
-    run: (trying) => tryTest(trying, test, `test ${at + 1}`),
+    run: (context) => tryTest(context, test, `test ${index + 1}`),
   }));
 
-async function tryTest(given: FolderTrying, test: FileTest, name: string): Promise<void> {
-  const shape = shapeOf(given.recipe, test.nodes, test.set);
+async function tryTest(baseContext: FolderTrying, test: FileTest, name: string): Promise<void> {
+  const shape = shapeOf(baseContext.recipe, test.nodes, test.set);
   const hasFault = test.do !== null || test.run !== null;
   let hasFailed = false;
-  const trying: FolderTrying = {
-    ...given,
+  const context: FolderTrying = {
+    ...baseContext,
     report: (check) => {
       hasFailed ||= check.result === 'failed';
-      given.report(check);
+      baseContext.report(check);
     },
   };
-  const reach = async (reaching: FolderTrying, client: CanaryClient) => {
-    await strike(reaching, client, test);
-    await awaitExpected(reaching, client, test);
-    if (hasFault) await tryState(reaching, client, 'write');
+  const reach = async (roundContext: FolderTrying, client: CanaryClient) => {
+    await injectTestFault(roundContext, client, test);
+    await awaitExpected(roundContext, client, test);
+    if (hasFault) await tryState(roundContext, client, 'write');
   };
-  // A node that is killed and started again may lose the fault, or keep it.
-  await tryRounds(trying, { shape, reach, ...(hasFault ? { fault: name, lasts: true } : { fault: '' }) });
-  if (test.repair !== null && !hasFailed) await tryRepair(trying, test, test.repair);
+  // `lasts`: a node that is killed and restarted may either lose the fault or keep it.
+  await tryRounds(context, { shape, reach, ...(hasFault ? { fault: name, lasts: true } : { fault: '' }) });
+  if (test.repair !== null && !hasFailed) await tryRepair(context, test, test.repair);
 }
 
-function nodesOf({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
+function resolveTestNodes({ roles, lab }: CanaryClient, { on }: FileTest): readonly string[] {
   if (on === 'all') return lab.usable;
   return on === 'followers' ? roles.followers : [roles.pick(on)];
 }
@@ -60,15 +63,19 @@ async function runAction(
     await lab.perform((backend) => backend.call('lab.action', { lab: lab.name, action, settings, ...on }));
 }
 
-/** @returns the nodes that the test is `on` */
-async function strike(trying: FolderTrying, client: CanaryClient, test: FileTest): Promise<readonly string[]> {
-  const { note } = trying;
+/** Runs the test's action (`do`) or script (`run`). @returns the nodes that the test's `on` selects */
+async function injectTestFault(
+  context: FolderTrying,
+  client: CanaryClient,
+  test: FileTest,
+): Promise<readonly string[]> {
+  const { note } = context;
   const { lab } = client;
-  const nodes = nodesOf(client, test);
+  const nodes = resolveTestNodes(client, test);
   const { run: text } = test;
   if (test.do !== null) {
     note(`do ${test.do}`);
-    await runAction(trying, client, test.do, nodes, test.with);
+    await runAction(context, client, test.do, nodes, test.with);
   } else if (text !== null) {
     note(`run on ${listed(nodes)}`);
     const runOn = async (node: string) => {
@@ -83,24 +90,24 @@ async function awaitExpected({ report, note }: FolderTrying, client: CanaryClien
   const { lab } = client;
   const claimed = expectedWords(test.expect);
   note(`waiting for the verdict: ${claimed}`);
-  const limit = client.failover + grace * lab.factor;
-  const isShown = await lab.until(limit, () => lab.isSteady && isExpected(client.recipe, lab.view, test.expect));
+  const timeoutMs = client.failover + headlineGraceMs * lab.factor;
+  const isShown = await lab.until(timeoutMs, () => lab.isSteady && isExpected(client.recipe, lab.view, test.expect));
   const check = { what: 'read the verdict', claimed, happened: `"${lab.verdict.text}"` };
   report({ ...check, result: isShown ? 'passed' : 'failed', details: [`The verdict was ${headlineWords(lab)}.`] });
 }
 
-async function tryRepair(trying: FolderTrying, test: FileTest, repair: string): Promise<void> {
-  const { bench, report, note, recipe } = trying;
-  const client = await writtenLab(trying, shapeOf(recipe, test.nodes, test.set));
-  const nodes = await strike(trying, client, test);
+async function tryRepair(context: FolderTrying, test: FileTest, repair: string): Promise<void> {
+  const { bench, report, note, recipe } = context;
+  const client = await writtenLab(context, shapeOf(recipe, test.nodes, test.set));
+  const nodes = await injectTestFault(context, client, test);
   const { lab } = client;
   await lab.until(
-    client.failover + grace * lab.factor,
+    client.failover + headlineGraceMs * lab.factor,
     () => lab.isSteady && isExpected(client.recipe, lab.view, test.expect),
   );
   note(`do ${repair}`);
-  await runAction(trying, client, repair, nodes, {});
-  const wrong = (await bench.whyNotBack()) ?? ((await writesWorkAgain(client)) ? null : 'no write works');
-  report(checkOf(`do ${repair}`, 'the lab is healthy, and writes work', wrong, client.lastFailure));
-  if (wrong === null) await bench.discard();
+  await runAction(context, client, repair, nodes, {});
+  const failure = (await bench.whyNotBack()) ?? ((await writesWorkAgain(client)) ? null : 'no write works');
+  report(checkOf(`do ${repair}`, 'the lab is healthy, and writes work', failure, client.lastFailure));
+  if (failure === null) await bench.discard();
 }

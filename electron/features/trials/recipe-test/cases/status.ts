@@ -9,19 +9,20 @@ import { runStatus, statusDetails, type StatusRun } from '../writing/status-run.
 import { unformed } from './file.ts';
 import { listed } from '../../../../../shared/text/sentences.ts';
 
-/**
- * Milliseconds of processor time above which a status script is too dear: it runs every second or two on every node.
- */
-const dearScript = 50;
+/** The processor time above which a status script gets a warning, since it runs every second or two on every node. */
+const maxStatusCpuMs = 50;
 
-/** The first run fills caches, so the cheapest of three counts. */
-const timed = `TIMEFORMAT='%3U %3S'
+/**
+ * Runs a script three times, and prints the user and system time of each run. The first run fills caches, so the
+ * cheapest counts.
+ */
+const timingScript = `TIMEFORMAT='%3U %3S'
 for _ in 1 2 3; do time bash -eu -o pipefail -c "$script" >/dev/null 2>&1 || true; done`;
 
-/** Milliseconds for these three. */
-const timedTimeout = 30_000;
+/** The timeout for all three runs. */
+const timingTimeoutMs = 30_000;
 
-/** The case that needs the lab of `file/scripts`. */
+/** The case that checks the status scripts before `bootstrap`. It reuses the lab of the case `file/scripts`. */
 export const unformedCase: FolderCase = {
   id: 'status/unformed',
   title: 'Before bootstrap, every status is none',
@@ -31,12 +32,12 @@ export const unformedCase: FolderCase = {
     const lab = await bench.open();
     for (const database of recipe.databases) {
       const run = await runStatus(lab, database, lab.view.nodes[0]?.name ?? '');
-      report(checkOfRun(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
+      report(buildStatusCheck(`status of ${database.id}`, 'role none', run, run.role === 'none' ? 'passed' : 'failed'));
     }
   },
 };
 
-/** The cases for status scripts in a lab that has formed. */
+/** Returns the recipe-test cases for status scripts in a lab whose cluster has formed. */
 export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
   { id: 'status/healthy', title: 'Every node prints a valid status, and cheaply', quick: true, run: tryHealthy },
   ...(recipe.services.length === 0
@@ -51,7 +52,7 @@ export const statusCases = (recipe: RecipeFile): readonly FolderCase[] => [
       ]),
 ];
 
-const checkOfRun = (what: string, claimed: string, run: StatusRun, result: Check['result']): Check => ({
+const buildStatusCheck = (what: string, claimed: string, run: StatusRun, result: Check['result']): Check => ({
   what,
   claimed,
   happened: run.words,
@@ -62,10 +63,10 @@ const checkOfRun = (what: string, claimed: string, run: StatusRun, result: Check
 async function tryHealthy({ recipe, bench, report }: FolderTrying): Promise<void> {
   const lab = await bench.healthy(shapeOf(recipe));
   for (const database of recipe.databases) {
-    const costs = [];
+    const cpuTimesMs = [];
     for (const node of lab.usable) {
       const run = await runStatus(lab, database, node);
-      const check = checkOfRun(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
+      const check = buildStatusCheck(`status of ${database.id} on ${node}`, 'a valid line', run, 'passed');
       if (run.role === null) report({ ...check, result: 'failed' });
       else if (run.ignored.length > 0)
         report({
@@ -75,21 +76,28 @@ async function tryHealthy({ recipe, bench, report }: FolderTrying): Promise<void
         });
       else if (run.stderr.length === 0) report(check);
       else report({ ...check, happened: `${run.words}, and errors on stderr`, result: 'warning' });
-      costs.push(await processorTime(lab, database, node));
+      cpuTimesMs.push(await measureCpuMs(lab, database, node));
     }
-    const cost = Math.max(...costs);
+    const worstCpuMs = Math.max(...cpuTimesMs);
     report({
       what: `processor time of the status of ${database.id}`,
-      claimed: `at most ${dearScript} ms`,
-      happened: Number.isFinite(cost) ? `${cost} ms` : 'not measured',
-      result: cost > dearScript ? 'warning' : 'passed',
+      claimed: `at most ${maxStatusCpuMs} ms`,
+      happened: Number.isFinite(worstCpuMs) ? `${worstCpuMs} ms` : 'not measured',
+      result: worstCpuMs > maxStatusCpuMs ? 'warning' : 'passed',
     });
   }
 }
 
-/** In ms, without what the server spends on its response. Infinite if the script does not end. */
-async function processorTime(lab: TestedLab, { status, user }: FileDatabase, node: string): Promise<number> {
-  const { stderr } = await lab.run(node, { text: timed, user, kind: 'node', values: { script: status } }, timedTimeout);
+/**
+ * Measures the processor time of a status script, excluding what the server spends on its response. Infinite if the
+ * script does not finish.
+ */
+async function measureCpuMs(lab: TestedLab, { status, user }: FileDatabase, node: string): Promise<number> {
+  const { stderr } = await lab.run(
+    node,
+    { text: timingScript, user, kind: 'node', values: { script: status } },
+    timingTimeoutMs,
+  );
   const runs = [...stderr.matchAll(/^(\d+)[.,](\d{3}) (\d+)[.,](\d{3})$/gm)];
   return Math.min(...runs.map(([, a, b, c, d]) => Number(`${a}${b}`) + Number(`${c}${d}`)));
 }
@@ -104,7 +112,7 @@ async function tryStopped({ recipe, bench, report }: FolderTrying): Promise<void
     const run = await runStatus(lab, database, node);
     const works = run.role === 'leader' || run.role === 'follower';
     const result = works ? 'failed' : run.role === 'stopped' ? 'passed' : 'warning';
-    report(checkOfRun(`status of ${database.id}, services of ${node} stopped`, 'role stopped', run, result));
+    report(buildStatusCheck(`status of ${database.id}, services of ${node} stopped`, 'role stopped', run, result));
     if (works) return;
   }
   await lab.repair();

@@ -15,79 +15,88 @@ import { canWrite } from '../../../../../shared/verdict/can-write.ts';
 import { runScripted } from '../../scripted/run-scripted.ts';
 import { whyNoWork } from '../../scripted/client-works.ts';
 
-/** A case for each trouble, which judges the lab by the laws in docs/headline.md. */
+/**
+ * Returns a recipe-test case for each trouble. A case stages the trouble, judges what the lab shows by the six laws
+ * (docs/headline.md), follows the suggested repair, and checks that no write is lost.
+ */
 export const troubleCases = (troubles: readonly Trouble[]): readonly Case[] =>
   troubles.map((trouble) => ({
     id: `troubles/${trouble.name}`,
     title: trouble.title,
-    run: (trying) => tryTrouble(trying, trouble),
+    run: (context) => tryTrouble(context, trouble),
   }));
 
-async function tryTrouble(given: Trying, trouble: Trouble): Promise<void> {
-  const { bench, recipe } = given;
+async function tryTrouble(baseContext: Trying, trouble: Trouble): Promise<void> {
+  const { bench, recipe } = baseContext;
   let hasFailed = false;
   const report: Trying['report'] = (check) => {
     hasFailed ||= check.result === 'failed';
-    given.report(check);
+    baseContext.report(check);
   };
-  const trying = { ...given, report };
+  const context = { ...baseContext, report };
   const shape = shapeOf(recipe, trouble.nodes, trouble.settings);
-  const client = await writtenLab(trying, shape);
+  const client = await writtenLab(context, shape);
   const repaired = await runScripted(client, {
-    schedule: () => stageForRepair(trying, client, trouble),
+    schedule: () => stageForRepair(context, client, trouble),
     undo: async (lab) => {
       if (lab === null) return false;
       if (trouble.mend !== undefined) await lab.moves.make(trouble.mend);
-      const check = await followAdvice(trying, lab.user, client, trouble.mend !== undefined);
+      const check = await followAdvice(context, lab.user, client, trouble.mend !== undefined);
       report(check);
       client.lab.forgetFaults();
       return check.result !== 'failed';
     },
     check: async (lab) => {
-      const lost = await client.whyNotListed([
+      const lossFailure = await client.whyNotListed([
         ...client.rows,
         ...(lab?.user.hasForced === false ? lab.acknowledged : []),
       ]);
-      report(checkOf('law 1: list', 'all acknowledged writes are there', lost, client.lastFailure));
+      report(checkOf('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
     },
   });
   if (hasFailed) return;
   if (repaired === null || trouble.leavesNoTrace !== true) await bench.discard();
-  if (repaired?.hasVictim !== true || trying.skipsSlowKills) return;
-  // The kill would have changed what the advice is about, so the trouble is staged again for it.
-  const second = await writtenLab(trying, shape);
-  if ((await stage({ ...trying, witness: () => undefined }, second, trouble, true)) !== null)
-    await tryAllowedLoss(trying, second);
+  if (repaired?.hasVictim !== true || context.skipsSlowKills) return;
+  // Test the kill that the headline allows in a second staging, because it would have changed the state that the repair
+  // advice was about.
+  const secondClient = await writtenLab(context, shape);
+  if ((await stageTrouble({ ...context, witness: () => undefined }, secondClient, trouble, true)) !== null)
+    await tryAllowedLoss(context, secondClient);
   if (!hasFailed) await bench.discard();
 }
 
-/** @returns null if there is nothing to repair: the trouble has failed, does no harm, or has a sequel */
-async function stageForRepair(trying: Trying, client: CanaryClient, trouble: Trouble) {
-  const staged = await stage(trying, client, trouble);
+/**
+ * Stages a trouble, and returns it for the repair.
+ * @returns null if there is nothing to repair: a check has failed, the trouble does no harm, or it has a `sequel`
+ *   instead of a repair
+ */
+async function stageForRepair(context: Trying, client: CanaryClient, trouble: Trouble) {
+  const staged = await stageTrouble(context, client, trouble);
   if (staged === null) return null;
   const { view, verdict } = client.lab;
   if (trouble.sequel !== undefined) {
-    // The last one has reached every copy that counts.
+    // Expect the last acknowledged write from here on, since it has reached every replica that counts.
     if (canWrite(view, []).can) for (const n of staged.acknowledged.slice(-1)) client.rows.add(n);
-    await runSequel(trying, staged, staged.moves);
+    await runSequel(context, staged, staged.moves);
     return null;
   }
-  if (!verdict.healthy || verdict.mark !== 'ok') return { ...staged, hasVictim: victimIn(client) !== undefined };
-  trying.report(checkOf('law 2: work on each node', 'it gets done', await whyNoWork(client), client.lastFailure));
-  await tryAllowedLoss(trying, client);
+  if (!verdict.healthy || verdict.mark !== 'ok')
+    return { ...staged, hasVictim: findExpendableNode(client) !== undefined };
+  context.report(checkOf('law 2: work on each node', 'it gets done', await whyNoWork(client), client.lastFailure));
+  await tryAllowedLoss(context, client);
   return null;
 }
 
 /**
- * Stages a trouble in a healthy lab, and judges what is shown.
- * @param isAgain only reports failures
- * @returns null if it cannot go on
+ * Stages a trouble in a healthy lab, and judges the headline and the warnings.
+ * @param isSecondStaging if true, only failures are reported
+ * @returns null if the trouble cannot be staged, or a check has failed
  */
-async function stage(trying: Trying, client: CanaryClient, trouble: Trouble, isAgain = false) {
-  const { report, note } = trying;
+async function stageTrouble(context: Trying, client: CanaryClient, trouble: Trouble, isSecondStaging = false) {
+  const { report, note } = context;
   const { leader, followers } = client.roles;
   const cast = new Cast(client.lab.view, { leader, followers });
-  trying.witness({ is: 'healthy', view: client.lab.view, leader, followers });
+  context.witness({ is: 'healthy', view: client.lab.view, leader, followers });
   const user = await User.of(client.lab, trouble.loses);
   const moves = new Moves(user, cast, note);
   if (!(await moves.make(trouble.stage))) {
@@ -96,24 +105,28 @@ async function stage(trying: Trying, client: CanaryClient, trouble: Trouble, isA
   }
   client.slowdown = trouble.slowdown ?? 1;
   const lab: Staged = { trouble, cast, client };
-  const { checks, acknowledged } = await judgeState(trying, lab);
-  for (const check of checks) if (!isAgain || check.result === 'failed') report(check);
+  const { checks, acknowledged } = await judgeState(context, lab);
+  for (const check of checks) if (!isSecondStaging || check.result === 'failed') report(check);
   if (worstOf(checks) === 'failed') return null;
-  if (!isAgain) report(await judgeFirstLook(trying, lab));
+  if (!isSecondStaging) report(await judgeFirstLook(context, lab));
   return { ...lab, user, moves, acknowledged };
 }
 
-/** A node that still works, and that the headline says the lab can lose. The leader is the hardest. */
-function victimIn({ lab, roles }: CanaryClient): string | undefined {
+/** Returns a working node that the headline says the lab can lose. Prefers the leader, as the hardest test. */
+function findExpendableNode({ lab, roles }: CanaryClient): string | undefined {
   const working = [roles.leader ?? [], roles.followers].flat();
   return lab.members.length < 2 ? undefined : working.find((node) => lab.verdict.expendable.includes(node));
 }
 
-async function tryAllowedLoss(trying: Trying, client: CanaryClient): Promise<void> {
-  const victim = victimIn(client);
+async function tryAllowedLoss(context: Trying, client: CanaryClient): Promise<void> {
+  const victim = findExpendableNode(client);
   if (victim === undefined) return;
-  const before = shownLines(client).slice(1);
+  const warningsBeforeKill = shownLines(client).slice(1);
   const report: Trying['report'] = (check) =>
-    trying.report({ ...check, what: `law 2: ${check.what}`, details: [...(check.details ?? []), ...before] });
-  await tryLoss({ ...trying, report }, client, 'kill', [victim]);
+    context.report({
+      ...check,
+      what: `law 2: ${check.what}`,
+      details: [...(check.details ?? []), ...warningsBeforeKill],
+    });
+  await tryLoss({ ...context, report }, client, 'kill', [victim]);
 }

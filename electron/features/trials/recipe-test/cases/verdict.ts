@@ -8,95 +8,113 @@ import { tryLoss, tryState } from '../writing/faults.ts';
 import { keyOfKill, tryRounds, type State } from '../writing/rounds.ts';
 import type { Tested } from '../../scripted/tested.ts';
 
-const losses = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
+const lossNames = { kill: 'killed', pause: 'paused', cut: 'cut' } as const;
 
-/** The size at which a margin of 2 is first possible with a majority. */
-const largerLab = 5;
+/** The smallest lab in which a majority survives the loss of two nodes. */
+const largeLabNodeCount = 5;
 
-const caseOf = (name: string, title: string, state: State): Case => ({
+const buildCase = (name: string, title: string, state: State): Case => ({
   id: `verdict/${name}`,
   title,
-  run: (trying) => tryRounds(trying, state),
+  run: (context) => tryRounds(context, state),
 });
 
-/** The kills in a healthy lab. */
+/** Returns the case that verifies the headline of a healthy lab with real kills. */
 export const healthyCase = (recipe: Tested): Case => ({
-  ...caseOf('healthy', 'Healthy', { shape: shapeOf(recipe), fault: '' }),
+  ...buildCase('healthy', 'Healthy', { shape: shapeOf(recipe), fault: '' }),
   quick: true,
 });
 
-/** The states that every folder is tested in, with its default lab. */
+/**
+ * Returns the recipe-test cases that bring a recipe folder's default lab into a degraded state (a node killed, paused
+ * or disconnected, a service stopped, no quorum), and verify the headline there with real kills and writes.
+ */
 export function stateCases(recipe: RecipeFile): readonly Case[] {
   const shape = shapeOf(recipe);
   const healthy = healthyCase(recipe);
-  // The client needs a node that is left.
+  // A single-node lab has no degraded states to test, because the client needs a surviving node.
   if (shape.nodes === 1) return [healthy];
   const { leaderless, words } = mainDatabase(recipe);
   const roles = leaderless ? (['follower'] as const) : (['follower', 'leader'] as const);
-  const who = (role: 'leader' | 'follower') => (role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`);
-  const lost = roles.flatMap((role) =>
+  const describeRole = (role: 'leader' | 'follower') =>
+    role === 'leader' ? `the ${words.leader}` : `one ${words.follower}`;
+  const lossCases = roles.flatMap((role) =>
     (['kill', 'pause', 'cut'] as const).map((action) =>
-      caseOf(`${role}-${losses[action]}`, `With ${who(role)} ${action === 'cut' ? 'disconnected' : losses[action]}`, {
-        shape,
-        fault: action,
-        reach: (trying, client) => tryLoss(trying, client, action, [client.roles.pick(role)], true),
-      }),
+      buildCase(
+        `${role}-${lossNames[action]}`,
+        `With ${describeRole(role)} ${action === 'cut' ? 'disconnected' : lossNames[action]}`,
+        {
+          shape,
+          fault: action,
+          reach: (context, client) => tryLoss(context, client, action, [client.roles.pick(role)], true),
+        },
+      ),
     ),
   );
-  const stopped = recipe.services.flatMap(({ name }) =>
+  const stoppedServiceCases = recipe.services.flatMap(({ name }) =>
     roles.map((role) =>
-      caseOf(`${role}-without-${name}`, `With the service ${name} stopped on ${who(role)}`, {
+      buildCase(`${role}-without-${name}`, `With the service ${name} stopped on ${describeRole(role)}`, {
         shape,
         fault: `stop ${name}`,
-        reach: async (trying, client) => {
+        reach: async (context, client) => {
           const node = client.roles.pick(role);
           const what = `stop ${name} on ${client.roles.named(node)}`;
           await stopServices(client.lab, [node], [name]);
-          await tryState(trying, client, what);
+          await tryState(context, client, what);
         },
       }),
     ),
   );
-  return [healthy, ...quorumCases(recipe), ...lost, ...stopped];
+  return [healthy, ...quorumCases(recipe), ...lossCases, ...stoppedServiceCases];
 }
 
 /**
- * So many followers that no majority is left. That is counted here, because the status may be wrong about its quorum.
+ * Returns enough followers that no majority is left without them. The number is computed here, because the recipe's
+ * status script may report its quorum wrongly.
  */
-const majorityOf = ({ lab, roles }: CanaryClient) => roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
+const pickNodesToLoseQuorum = ({ lab, roles }: CanaryClient) =>
+  roles.followers.slice(0, Math.ceil(lab.usable.length / 2));
 
 function quorumCases(recipe: RecipeFile): readonly Case[] {
   if (!recipe.databases.some(({ kind }) => kind === 'majority')) return [];
   const shape = shapeOf(recipe);
-  const lose = (trying: Trying, client: CanaryClient) => {
-    trying.tried.set(keyOfKill({ shape, fault: '' }, client, majorityOf(client)), trying.id);
-    return tryLoss(trying, client, 'kill', majorityOf(client));
+  const lose = (context: Trying, client: CanaryClient) => {
+    context.tried.set(keyOfKill({ shape, fault: '' }, client, pickNodesToLoseQuorum(client)), context.id);
+    return tryLoss(context, client, 'kill', pickNodesToLoseQuorum(client));
   };
-  const restart = async (trying: Trying, client: CanaryClient) => {
+  const restart = async (context: Trying, client: CanaryClient) => {
     const { lab, roles } = client;
-    const killed = majorityOf(client);
-    const left = lab.usable.filter((node) => !killed.includes(node));
+    const killed = pickNodesToLoseQuorum(client);
+    const survivors = lab.usable.filter((node) => !killed.includes(node));
     await lab.act('kill', killed);
-    await lab.act('restart', left);
-    await tryState(trying, client, `kill ${listed(killed)}, restart ${listed(left.map((node) => roles.named(node)))}`);
+    await lab.act('restart', survivors);
+    await tryState(
+      context,
+      client,
+      `kill ${listed(killed)}, restart ${listed(survivors.map((node) => roles.named(node)))}`,
+    );
   };
   return [
-    caseOf('no-quorum', 'With a majority killed', { shape, fault: 'no quorum', reach: lose }),
-    caseOf('restart-without-quorum', 'After a restart without a quorum', { shape, fault: 'restart', reach: restart }),
+    buildCase('no-quorum', 'With a majority killed', { shape, fault: 'no quorum', reach: lose }),
+    buildCase('restart-without-quorum', 'After a restart without a quorum', {
+      shape,
+      fault: 'restart',
+      reach: restart,
+    }),
   ];
 }
 
-/** The healthy case in other labs: with the other value of each boolean setting, and with five nodes. */
+/** Returns the healthy case for variants of the lab: with each boolean setting flipped, and with five nodes. */
 export function variantCases(recipe: RecipeFile): readonly Case[] {
-  const flipped = recipe.settings.flatMap(({ key, type, default: usual }) => {
+  const flipped = recipe.settings.flatMap(({ key, type, default: defaultValue }) => {
     if (type !== 'boolean') return [];
-    const shape = shapeOf(recipe, null, { [key]: !usual });
-    return [caseOf(`${key}-${!usual}`, `Healthy, with ${key}=${!usual}`, { shape, fault: '' })];
+    const shape = shapeOf(recipe, null, { [key]: !defaultValue });
+    return [buildCase(`${key}-${!defaultValue}`, `Healthy, with ${key}=${!defaultValue}`, { shape, fault: '' })];
   });
-  const { min, max, default: usual } = recipe.nodes;
-  if (min > largerLab || max < largerLab || usual === largerLab) return flipped;
+  const { min, max, default: defaultNodeCount } = recipe.nodes;
+  if (min > largeLabNodeCount || max < largeLabNodeCount || defaultNodeCount === largeLabNodeCount) return flipped;
   return [
     ...flipped,
-    caseOf('five-nodes', 'Healthy, with five nodes', { shape: shapeOf(recipe, largerLab), fault: '' }),
+    buildCase('five-nodes', 'Healthy, with five nodes', { shape: shapeOf(recipe, largeLabNodeCount), fault: '' }),
   ];
 }

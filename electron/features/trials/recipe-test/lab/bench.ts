@@ -12,52 +12,55 @@ import { allEnded } from '../../../../lib/all-ended.ts';
 export interface BenchOptions {
   readonly backend: Backend;
   readonly recipe: Tested;
-  /** Which version of the recipe, and where its labs run. */
+  /** The recipe, its version, and the engine target on which its labs run. */
   readonly request: Pick<RequestInput, 'recipe' | 'recipeVersion' | 'on' | 'vm'>;
   readonly nextName: () => string;
   readonly signal: AbortSignal;
 }
 
-/** What a lab was like after its deploy. */
+/** The state of a lab right after its deploy, to which a recovery is compared. */
 interface Baseline {
   readonly margin: number;
   readonly warnings: number;
   readonly isGreen: boolean;
 }
 
-/** The one lab that a series of cases uses. It is kept for the next case of the same shape, and replaced otherwise. */
+/**
+ * Owns the one lab that a worker of a recipe test uses. The lab is reused by the next case if it has the same shape
+ * (node count and settings) and is healthy, and is replaced otherwise.
+ */
 export class Bench {
   #name: string | null = null;
   #lab: TestedLab | null = null;
-  #shape = '';
+  #shapeJson = '';
   #baseline: Baseline | null = null;
-  /** Says what is being done. */
-  note: (words: string) => void = () => undefined;
+  /** Reports progress. The running case sets it. */
+  note: (text: string) => void = () => undefined;
 
   constructor(private readonly options: BenchOptions) {}
 
-  /** The lab as it is. Null if there is none. */
+  /** The current lab, in whatever state. Null if none is open. */
   get lab(): TestedLab | null {
     return this.#lab;
   }
 
-  /** Milliseconds in which a lab has to work again, before its factor. */
+  /** The time in which a lab has to work again, before it is multiplied by the lab's timeout factor. */
   get recovery(): number {
     return Math.max(90, 3 * (this.options.recipe.canary?.failover ?? 0)) * 1000;
   }
 
   /**
-   * A lab in which everything works.
-   * @throws LabError of its deploy, 'step/timeout' if its verdict does not become steady
+   * Returns a healthy lab of this shape, reusing the current one if possible.
+   * @throws LabError of its deploy, 'step/timeout' if its headline does not become stable and healthy
    */
   async healthy(shape: Shape): Promise<TestedLab> {
-    const isSame = this.#shape === JSON.stringify(shape);
-    if (isSame && this.#lab?.isBroken === false && (await this.whyNotBack()) === null) return this.#lab;
+    const isSameShape = this.#shapeJson === JSON.stringify(shape);
+    if (isSameShape && this.#lab?.isBroken === false && (await this.whyNotBack()) === null) return this.#lab;
     await this.deploy(shape);
     const lab = await this.open();
-    const why = await this.whyNotBack();
-    if (why !== null) throw new LabError('step/timeout', `The new lab does not work: ${why}.`);
-    this.#shape = JSON.stringify(shape);
+    const problem = await this.whyNotBack();
+    if (problem !== null) throw new LabError('step/timeout', `The new lab does not work: ${problem}.`);
+    this.#shapeJson = JSON.stringify(shape);
     this.#baseline = {
       margin: lab.verdict.margin,
       warnings: lab.view.warnings.length,
@@ -66,7 +69,10 @@ export class Bench {
     return lab;
   }
 
-  /** Replaces the lab. One whose deploy fails is left as it is. @throws LabError of the deploy */
+  /**
+   * Destroys the current lab and deploys a new one. A lab whose deploy fails is left in place.
+   * @throws LabError of the deploy
+   */
   async deploy({ nodes, settings }: Shape): Promise<void> {
     const { backend, request, nextName, signal } = this.options;
     await this.discard();
@@ -77,7 +83,7 @@ export class Bench {
     await allEnded([backend.openTrials.write(name, newRecord('recipe-test', null)), finished(backend, runId, signal)]);
   }
 
-  /** Begins to watch the lab of {@link deploy}. */
+  /** Starts watching the lab that {@link deploy} created, and returns it. */
   async open(): Promise<TestedLab> {
     if (this.#name === null) throw new LabError('internal', 'No lab was deployed.');
     return (this.#lab ??= await TestedLab.open(this.options.backend, this.#name, this.options.signal));
@@ -85,7 +91,7 @@ export class Bench {
 
   /**
    * Waits until the lab works as it did after its deploy.
-   * @returns what is still missing at the limit, without a full stop; else null
+   * @returns null on success; on timeout, what is still wrong, without a full stop
    */
   async whyNotBack(): Promise<string | null> {
     const lab = await this.open();
@@ -93,22 +99,22 @@ export class Bench {
     return this.missing(lab) ?? `its verdict keeps changing, now "${lab.verdict.text}"`;
   }
 
-  /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if something of it is left */
+  /** Destroys the lab, if there is one. @throws LabError 'engine/refused' if some of its resources remain */
   async discard(): Promise<void> {
     const name = this.#name;
     this.#lab?.close();
     if (name === null) return;
     this.note(`removing ${name}`);
-    const left = await removeLab(this.options.backend, name);
+    const leftovers = await removeLab(this.options.backend, name);
     this.#clear();
-    if (left.length > 0)
-      throw new LabError('engine/refused', `The engine still has ${listed(left)}.`, {
+    if (leftovers.length > 0)
+      throw new LabError('engine/refused', `The engine still has ${listed(leftovers)}.`, {
         fix: `\`quorate destroy ${name}\``,
       });
   }
 
   /**
-   * Leaves the lab to the user, so that `finish` completes it like any other.
+   * Hands the lab over to the user, so that `quorate finish` completes it like any other lab.
    * @returns its name; null if there is none
    */
   async abandon(): Promise<string | null> {
@@ -121,12 +127,12 @@ export class Bench {
   #clear(): void {
     this.#lab?.close();
     this.#name = this.#lab = this.#baseline = null;
-    this.#shape = '';
+    this.#shapeJson = '';
   }
 
-  /** What keeps a lab from working as it did after its deploy, without a full stop. Null if nothing does. */
+  /** Describes how a lab is worse than after its deploy, without a full stop. Null if it is not. */
   missing({ view, verdict }: TestedLab): string | null {
-    // A setting can cause a warning on purpose, so only more of them than after the deploy count.
+    // A setting can cause a warning on purpose, so warnings only count if there are more than after the deploy.
     const { margin, warnings, isGreen } = this.#baseline ?? { margin: 0, warnings: Infinity, isGreen: false };
     return (
       whyUnhealthy(view.warnings.length > warnings ? view : { ...view, warnings: [] }) ??

@@ -6,52 +6,57 @@ import { shownLines } from './judge-state.ts';
 import type { User } from '../../scripted/user.ts';
 import { whyNoWork } from '../../scripted/client-works.ts';
 
-/** Milliseconds for a repair to work, before one is followed that has only been offered since. */
+/** The time that a repair gets to take effect, before a remedy that only appeared after it is followed. */
 const repairGraceMs = 30_000;
 
-/** More repairs than one for each service of three nodes lead nowhere. */
-const mostRepairs = 10;
+/** An upper bound against endless advice. It allows one repair for each service of three nodes. */
+const maxRepairs = 10;
 
 /**
- * Follows the first repair that is offered, and then the next one, until the lab works as it did after its deploy.
- * @param isMended the user has just done what the advice said in words
+ * Tests law 5, that the lab's advice repairs it: follows the offered remedies one after another until the lab works as
+ * it did after its deploy, and returns the check.
+ * @param wasRepairedByHand the simulated user has just carried out advice that was only given as text
  * @throws LabError of a repair that fails
  */
 export async function followAdvice(
   { bench, note, witness }: Trying,
   user: User,
   client: CanaryClient,
-  isMended: boolean,
+  wasRepairedByHand: boolean,
 ): Promise<Check> {
   const { lab } = user;
-  const lineOf = (remedy: Remedy) => commandOf(lab.name, remedy);
+  const formatRemedy = (remedy: Remedy) => commandOf(lab.name, remedy);
   const followed: string[] = [];
-  const next = () => user.offered.find((remedy) => !followed.includes(lineOf(remedy)));
-  let isDue: (remedy: Remedy) => boolean = () => !isMended;
-  let since = Date.now();
-  const isBack = () => lab.isSteady && bench.missing(lab) === null;
-  const isNext = () => {
-    const remedy = lab.isSteady ? next() : undefined;
-    return remedy !== undefined && (isDue(remedy) || Date.now() - since > repairGraceMs * lab.factor);
+  const findNextRemedy = () => user.offered.find((remedy) => !followed.includes(formatRemedy(remedy)));
+  let isDue: (remedy: Remedy) => boolean = () => !wasRepairedByHand;
+  let lastRepairAt = Date.now();
+  const isRecovered = () => lab.isSteady && bench.missing(lab) === null;
+  const isNextRemedyDue = () => {
+    const remedy = lab.isSteady ? findNextRemedy() : undefined;
+    return remedy !== undefined && (isDue(remedy) || Date.now() - lastRepairAt > repairGraceMs * lab.factor);
   };
-  while (followed.length < mostRepairs) {
-    await lab.until(bench.recovery * lab.factor, () => isBack() || isNext());
-    const remedy = isBack() ? undefined : next();
+  while (followed.length < maxRepairs) {
+    await lab.until(bench.recovery * lab.factor, () => isRecovered() || isNextRemedyDue());
+    const remedy = isRecovered() ? undefined : findNextRemedy();
     if (remedy === undefined) break;
-    followed.push(lineOf(remedy));
-    witness({ is: 'before repair', view: lab.view, command: lineOf(remedy) });
-    // The same fault on another node has a repair of its own, and a node that was removed is replaced.
-    const others = user.offered.map(lineOf);
-    note(`law 5: ${lineOf(remedy)}`);
+    followed.push(formatRemedy(remedy));
+    witness({ is: 'before repair', view: lab.view, command: formatRemedy(remedy) });
+    // Two kinds of remedy are due without the grace period: those already offered, such as the repair of the same fault
+    // on another node, and adding a member to replace a removed one.
+    const offeredBefore = user.offered.map(formatRemedy);
+    note(`law 5: ${formatRemedy(remedy)}`);
     await user.follow(remedy);
-    since = Date.now();
-    isDue = (one) => one.do === 'add-member' || others.includes(lineOf(one));
+    lastRepairAt = Date.now();
+    isDue = (one) => one.do === 'add-member' || offeredBefore.includes(formatRemedy(one));
   }
-  const done = [...(isMended ? ['mend'] : []), ...followed.map((line) => line.replaceAll(` ${lab.name}`, ' LAB'))];
+  const done = [
+    ...(wasRepairedByHand ? ['mend'] : []),
+    ...followed.map((line) => line.replaceAll(` ${lab.name}`, ' LAB')),
+  ];
   const { view } = lab;
-  const wrong = bench.missing(lab) ?? (await whyNoWork(client));
-  if (wrong === null) witness({ is: 'repaired', view });
+  const failure = bench.missing(lab) ?? (await whyNoWork(client));
+  if (failure === null) witness({ is: 'repaired', view });
   const what = `law 5: ${done.join('; ') || 'follow the advice'}`;
-  const happened = wrong !== null && done.length === 0 ? 'no repair is offered' : wrong;
+  const happened = failure !== null && done.length === 0 ? 'no repair is offered' : failure;
   return checkOf(what, 'the lab is healthy, and works', happened, [...shownLines(client), ...client.lastFailure]);
 }

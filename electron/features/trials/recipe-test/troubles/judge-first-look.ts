@@ -6,27 +6,39 @@ import type { Check } from '../report.ts';
 import { shownLines, type Staged } from './judge-state.ts';
 import { isSaid, warningLines } from '../../scripted/judge-warnings.ts';
 
-/** Judges what `quorate inspect` shows: unlike the test, it has not seen the trouble begin. */
+/**
+ * Checks that a fresh `quorate inspect` shows a staged trouble too. Unlike the test's own observers, it has not seen
+ * the trouble begin.
+ */
 export async function judgeFirstLook({ witness }: Trying, { trouble, cast, client }: Staged): Promise<Check> {
   const { lab } = client;
-  const about = trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about);
-  const before = lab.view;
-  const first = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
-  witness({ is: 'first look', view: first });
-  // The lab may have changed during the look.
-  const wrong = missedBy(first, before, about) && missedBy(first, lab.view, about);
-  const { text, detail } = verdictOf(first, first.at);
-  const details = [...shownLines(client), `A first look says "${text}". ${detail}`, ...warningLines(first)];
-  return checkOf('law 4: take a first look', 'it shows the trouble too', wrong, details);
+  const affectedNodes = trouble.says?.about === undefined ? [] : cast.nodes(trouble.says.about);
+  const viewBeforePoll = lab.view;
+  const freshView = await lab.client.call('lab.inspect', { lab: lab.name, usage: false, afresh: true }, lab.signal);
+  witness({ is: 'first look', view: freshView });
+  // The lab may have changed during the poll, so the fresh view only fails if it falls short of both the earlier and
+  // the current view.
+  const failure = missedBy(freshView, viewBeforePoll, affectedNodes) && missedBy(freshView, lab.view, affectedNodes);
+  const { text, detail } = verdictOf(freshView, freshView.at);
+  const details = [...shownLines(client), `A first look says "${text}". ${detail}`, ...warningLines(freshView)];
+  return checkOf('law 4: take a first look', 'it shows the trouble too', failure, details);
 }
 
-/** What a first look lacks of a view that was watched all along; null if nothing. @param about the nodes in trouble */
-export function missedBy(first: LabView, watched: LabView, about: readonly string[]): string | null {
-  const [seen, known] = [verdictOf(first, first.at), verdictOf(watched, watched.at)];
-  const hidesOutage = known.mark === 'danger' && seen.mark !== 'danger';
-  if (seen.margin > known.margin || hidesOutage || (seen.mark === 'run' && known.mark !== 'run'))
-    return `it says "${seen.text}"`;
-  if (seen.healthy && !known.healthy) return 'it calls the lab healthy';
-  const unnamed = about.filter((node) => isSaid(watched, {}, [node]) && !isSaid(first, {}, [node]));
+/**
+ * Describes how a fresh view understates a trouble, compared with a view that was watched all along. Null if it does
+ * not.
+ * @param affectedNodes the nodes that a warning should name
+ */
+export function missedBy(freshView: LabView, watchedView: LabView, affectedNodes: readonly string[]): string | null {
+  const [freshHeadline, watchedHeadline] = [verdictOf(freshView, freshView.at), verdictOf(watchedView, watchedView.at)];
+  const hidesOutage = watchedHeadline.mark === 'danger' && freshHeadline.mark !== 'danger';
+  if (
+    freshHeadline.margin > watchedHeadline.margin ||
+    hidesOutage ||
+    (freshHeadline.mark === 'run' && watchedHeadline.mark !== 'run')
+  )
+    return `it says "${freshHeadline.text}"`;
+  if (freshHeadline.healthy && !watchedHeadline.healthy) return 'it calls the lab healthy';
+  const unnamed = affectedNodes.filter((node) => isSaid(watchedView, {}, [node]) && !isSaid(freshView, {}, [node]));
   return unnamed.length === 0 ? null : `no warning names ${listed(unnamed)}`;
 }

@@ -11,9 +11,10 @@ import { expectedWords, isExpected } from '../writing/expected.ts';
 import type { Cast } from '../../scripted/cast.ts';
 import { isSaid, saysWords, wrongQuote } from '../../scripted/judge-warnings.ts';
 
-// These checks need no lab, so they judge a recording as they judge a live trouble.
+// The checks of a trouble against the six laws (docs/headline.md). They need no lab, so they judge a recording exactly
+// as they judge a live trouble.
 
-/** Without an acknowledged write for this long, writes count as stopped. */
+/** Writes count as stopped if none was acknowledged for this long. */
 export const outageMs = 6000;
 
 /** Compares the warnings and the headline with what a trouble expects. */
@@ -24,7 +25,7 @@ export function judgeView(view: LabView, recipe: Tested, trouble: Trouble, cast:
   return [judgeWarnings(view, trouble, cast), ...judgeClaims(view, [...headline, ...claims], cast)];
 }
 
-/** A check for each claim. */
+/** Returns a check for each claim that a trouble makes about the view. */
 export const judgeClaims = (view: LabView, claims: readonly Claim[], cast: Cast): readonly Check[] =>
   claims.map((claim) =>
     checkOf(
@@ -39,27 +40,36 @@ function judgeWarnings(view: LabView, { says, mayHeal }: Trouble, cast: Cast): C
   const what = 'law 4: read the warnings';
   if (says === null || (mayHeal === true && healthy && mark === 'ok'))
     return checkOf(what, 'the lab is healthy', healthy ? null : 'it is not');
-  const about = says.about === undefined ? [] : cast.nodes(says.about);
-  return checkOf(what, saysWords(says, about), isSaid(view, says, about) ? wrongQuote(view) : 'no warning says that');
+  const affectedNodes = says.about === undefined ? [] : cast.nodes(says.about);
+  return checkOf(
+    what,
+    saysWords(says, affectedNodes),
+    isSaid(view, says, affectedNodes) ? wrongQuote(view) : 'no warning says that',
+  );
 }
 
-/** Compares the colour of the verdict with real writes. @param factor see `TestedLab.factor` */
+/**
+ * Compares the headline's colour with real writes: they must work if it says so (law 2), and fail if it is red (law 3).
+ * @param factor the lab's timeout factor, `TestedLab.factor`
+ */
 export function judgeWrites(view: LabView, { history, since, now, lastFailure }: WriteWindow, factor = 1): Check {
-  const said = canWrite(view, []);
-  if (said.can)
+  const writability = canWrite(view, []);
+  if (writability.can)
     return checkOf('law 2: write', 'writes work', writesWork(history, since, now) ? null : 'they fail', lastFailure);
   const what = 'law 3: write';
-  if (said.cause === 'split')
+  if (writability.cause === 'split')
     return checkOf(what, 'split', history.acknowledged(since).length > 0 ? null : 'no write works', lastFailure);
-  const from = now - outageMs * factor;
-  const sent = history.writes.filter(({ sentAt }) => sentAt >= from).length;
-  // A slow write can be acknowledged long after it was sent.
-  const haveStopped = history.acknowledged().every(({ endedAt }) => endedAt < from);
+  const windowStartAt = now - outageMs * factor;
+  const sentCount = history.writes.filter(({ sentAt }) => sentAt >= windowStartAt).length;
+  // Use the time of the acknowledgement, because a slow write can be acknowledged long after it was sent.
+  const haveStopped = history.acknowledged().every(({ endedAt }) => endedAt < windowStartAt);
   const isPartly = view.databases.some(({ outage }) => outage?.partly === true);
-  const fail = since <= from && (isPartly ? history.acknowledged(from).length < sent : haveStopped);
+  const doWritesFail =
+    since <= windowStartAt && (isPartly ? history.acknowledged(windowStartAt).length < sentCount : haveStopped);
   const { mark, text } = headlineOf(view);
-  if (mark === 'danger') return checkOf(what, 'writes fail', fail ? null : 'they work');
-  // No server says anything, so the outage is not certain.
-  const result = fail && said.cause === 'unknown' ? 'warning' : 'failed';
-  return { what, claimed: `"${text}"`, happened: fail ? 'writes fail' : 'writes work', result };
+  if (mark === 'danger') return checkOf(what, 'writes fail', doWritesFail ? null : 'they work');
+  // The headline is not red although it promises no writes. That only earns a warning if writes do fail and no server
+  // responds, since the outage is then not certain.
+  const result = doWritesFail && writability.cause === 'unknown' ? 'warning' : 'failed';
+  return { what, claimed: `"${text}"`, happened: doWritesFail ? 'writes fail' : 'writes work', result };
 }

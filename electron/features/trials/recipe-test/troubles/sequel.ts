@@ -5,17 +5,25 @@ import { tryLoss } from '../writing/faults.ts';
 import type { Staged } from './judge-state.ts';
 import type { Moves } from '../../scripted/moves.ts';
 
-/** Runs the steps that a trouble has in place of a repair. @throws LabError of a move */
-export async function runSequel(trying: Trying, staged: Staged, moves: Moves): Promise<void> {
+/**
+ * Runs a trouble's `sequel`: the steps that a recipe test takes instead of a repair once the trouble is staged. Each is
+ * a kill, a write from given nodes, or another fault step.
+ * @throws LabError of a fault step
+ */
+export async function runSequel(context: Trying, staged: Staged, moves: Moves): Promise<void> {
   for (const step of staged.trouble.sequel ?? []) {
-    if ('kill' in step) await tryKill(trying, staged, step);
-    else if ('writeOn' in step) await tryClients(trying, staged, step);
+    if ('kill' in step) await tryKill(context, staged, step);
+    else if ('writeOn' in step) await tryClients(context, staged, step);
     else await moves.make([step]);
   }
 }
 
+/**
+ * Kills nodes, and checks that writes survive or stop as the step expects and as the headline predicted. A step without
+ * `survives` only runs if the headline promises that writes survive.
+ */
 async function tryKill(
-  trying: Trying,
+  context: Trying,
   { cast, client }: Staged,
   { kill, survives }: Extract<SequelStep, { kill: Who }>,
 ): Promise<void> {
@@ -23,34 +31,35 @@ async function tryKill(
   const nodes = kill === 'leader' && roles.leader !== null ? [roles.leader] : cast.nodes(kill);
   const isPromised = canWrite(lab.view, nodes).can;
   if (survives === undefined && !(isPromised && nodes.every((node) => lab.usable.includes(node)))) return;
-  if (survives === false && !isPromised && trying.skipsSlowKills) {
-    trying.report({ what: `kill the ${kill}`, claimed: 'writes stop', happened: 'not watched', result: 'skipped' });
+  if (survives === false && !isPromised && context.skipsSlowKills) {
+    context.report({ what: `kill the ${kill}`, claimed: 'writes stop', happened: 'not watched', result: 'skipped' });
     return lab.act('kill', nodes);
   }
-  const hasSurvived = await tryLoss(trying, client, 'kill', nodes);
+  const hasSurvived = await tryLoss(context, client, 'kill', nodes);
   if (survives === undefined) return;
-  const wrong =
+  const failure =
     hasSurvived !== survives ? 'they do not' : isPromised !== survives ? 'the verdict has not said so' : null;
-  trying.report(checkOf(`kill the ${kill}`, survives ? 'writes go on' : 'writes stop', wrong, client.lastFailure));
+  context.report(checkOf(`kill the ${kill}`, survives ? 'writes go on' : 'writes stop', failure, client.lastFailure));
 }
 
+/** Checks that writes succeed from the nodes in `writeOn`, and fail from those in `failOn`. */
 async function tryClients(
   { report, note }: Trying,
   { cast, client }: Staged,
   { writeOn, failOn = [] }: Extract<SequelStep, { writeOn: unknown }>,
 ): Promise<void> {
   note('writing from each node');
-  const nodesOf = (roles: readonly Who[]) => roles.flatMap((who) => cast.nodes(who));
-  const writers = nodesOf(writeOn);
+  const resolveNodes = (roles: readonly Who[]) => roles.flatMap((who) => cast.nodes(who));
+  const writers = resolveNodes(writeOn);
   for (const node of writers) {
-    const wrong = (await client.write([node])) === null ? 'it fails' : null;
-    report(checkOf(`write on ${node}`, 'it works', wrong, client.lastFailure));
+    const failure = (await client.write([node])) === null ? 'it fails' : null;
+    report(checkOf(`write on ${node}`, 'it works', failure, client.lastFailure));
   }
   if (writers.length > 0) {
-    const lost = await client.whyNotListed([...client.rows], writers);
-    report(checkOf('law 1: list', 'all acknowledged writes are there', lost, client.lastFailure));
+    const lossFailure = await client.whyNotListed([...client.rows], writers);
+    report(checkOf('law 1: list', 'all acknowledged writes are there', lossFailure, client.lastFailure));
   }
-  const results = nodesOf(failOn).map(async (node) => {
+  const results = resolveNodes(failOn).map(async (node) => {
     const { exitCode } = await client.run('write', node, { n: client.next() });
     return checkOf(`write on ${node}`, 'it fails', exitCode === 0 ? 'it works' : null);
   });

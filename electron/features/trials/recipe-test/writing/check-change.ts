@@ -4,20 +4,22 @@ import { lackWords, lostWords } from './judge.ts';
 import { writesWorkAgain } from '../../scripted/client-works.ts';
 
 /**
- * Reports whether the lab works after a change, with all its earlier writes on all copies.
- * @param meanwhile the writes that were acknowledged during the change
+ * Reports a recipe-test check that the lab is healthy after a change, accepts writes, and has all earlier writes on all
+ * replicas.
+ * @param concurrentWrites the writes that were acknowledged during the change
  */
 export async function checkChange(
   { bench, report }: Trying,
   client: CanaryClient,
   what: string,
-  meanwhile: readonly number[] = [],
+  concurrentWrites: readonly number[] = [],
 ): Promise<void> {
-  const wrong = (await bench.whyNotBack()) ?? (await whyNotWritten(client)) ?? (await client.whyNotListed(meanwhile));
-  report(checkOf(what, 'the lab is healthy, and has all writes', wrong, client.lastFailure));
+  const failure =
+    (await bench.whyNotBack()) ?? (await describeWriteProblem(client)) ?? (await client.whyNotListed(concurrentWrites));
+  report(checkOf(what, 'the lab is healthy, and has all writes', failure, client.lastFailure));
 }
 
-async function whyNotWritten(client: CanaryClient): Promise<string | null> {
+async function describeWriteProblem(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
   const n = await client.write();
   if (n === null) return 'no write works';
@@ -25,8 +27,8 @@ async function whyNotWritten(client: CanaryClient): Promise<string | null> {
   const lost = await client.lostRows();
   if (lost !== 0) return lost === null ? 'no node can list the writes' : lostWords(lost);
   for (const row of [...client.rows, n]) {
-    const lacking = await client.lacking(row);
-    if (lacking.length > 0) return lackWords(lacking);
+    const nodesMissingWrite = await client.lacking(row);
+    if (nodesMissingWrite.length > 0) return lackWords(nodesMissingWrite);
   }
   return null;
 }

@@ -6,18 +6,22 @@ import { headlineOf } from '../../checks/prediction.ts';
 import { Roles } from '../../scripted/roles.ts';
 import type { Tested } from '../../scripted/tested.ts';
 
-/** Whether the verdict is what a test expects. */
+/**
+ * Whether a lab's headline matches the `expect` of a recipe's test: a split brain, no writes, the number of nodes that
+ * it can lose, or that it can only lose followers.
+ */
 export function isExpected(recipe: Tested, view: LabView, expected: Expected): boolean {
-  const now = canWrite(view, []);
+  const writability = canWrite(view, []);
   const { margin, expendable } = headlineOf(view);
-  if (expected === 'split') return !now.can && now.cause === 'split';
-  if (expected === 'no-writes') return !now.can && !['split', 'unknown', 'electing'].includes(now.cause);
-  if (!now.can) return false;
+  if (expected === 'split') return !writability.can && writability.cause === 'split';
+  if (expected === 'no-writes')
+    return !writability.can && !['split', 'unknown', 'electing'].includes(writability.cause);
+  if (!writability.can) return false;
   if (expected !== 'followers') return margin === expected;
   return expendable.length > 0 && !expendable.includes(new Roles(recipe, view).leader ?? '');
 }
 
-/** For the claim of a check. */
+/** Describes an expected headline, as the claim of a check. */
 export const expectedWords = (expected: Expected): string =>
   expected === 0
     ? 'there is a node that it cannot lose'
