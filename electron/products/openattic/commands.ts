@@ -3,37 +3,43 @@ import { on } from '../../core/recipes/commands.ts';
 import { settingsFolder } from '../postgres/commands.ts';
 import { hostNameOf } from './hosts.ts';
 
-/** The role and the database of the hosts. */
+/** The name of the PostgreSQL role and database that the openATTIC hosts use. */
 export const client = 'openattic';
 
-/** Has the login of a host. */
+/** The file with a host's connection settings for the shared database. */
 export const databaseIni = '/etc/openattic/database.ini';
-const password = 'database-password';
+const passwordCapture = 'database-password';
 
+/**
+ * Builds `oaconfig install`, which sets up a host: steps 1 and 4 of openATTIC's guide "Installing a multi-node system".
+ */
 export const install = (node: string): NodeCommand => on(node, 'oaconfig', 'install');
 
-/** Step 2: gets the password from the first host. */
+/** Step 2 of the guide: captures the database password on the first host. */
 export const readPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', '-n', 's/^password *= *//p', databaseIni),
-  capture: { name: password, secret: true },
+  capture: { name: passwordCapture, secret: true },
 });
 
-/** Step 2: the file of another host, as in the documentation. */
+/** Step 2 of the guide: writes the `database.ini` of an additional host, pointing to the database on `host`. */
 export const writeDatabaseIni = (node: string, host: string): NodeCommand => ({
   ...on(node, 'tee', databaseIni),
   stdin: [
     '[default]\nengine   = django.db.backends.postgresql_psycopg2\nname     = openattic\nuser     = openattic\npassword = ',
-    { captured: password },
+    { captured: passwordCapture },
     `\nhost     = ${host}\nport     =`,
   ],
 });
 
-/** Lets a host use the database on a node. `pg_hba.conf` may only list the other hosts. */
+/**
+ * Builds the command that points a host to the database on the node `primary`. On the primary itself it uses localhost,
+ * because `pg_hba.conf` may only list the other hosts.
+ */
 export const useDatabaseOn = (node: string, primary: string): NodeCommand =>
   on(node, 'sed', '-i', `s/^host .*/host     = ${node === primary ? 'localhost' : hostNameOf(primary)}/`, databaseIni);
 
-/** Edits a file of PostgreSQL's settings, and prints the difference. */
-const edit = (node: string, file: string, expression: string): readonly NodeCommand[] => {
+/** Builds the commands that edit a PostgreSQL configuration file with `sed` and print the difference. */
+const editConfigFile = (node: string, file: string, expression: string): readonly NodeCommand[] => {
   const path = `${settingsFolder}/${file}`;
   return [
     on(node, 'sed', '-i.before', expression, path),
@@ -41,14 +47,21 @@ const edit = (node: string, file: string, expression: string): readonly NodeComm
   ];
 };
 
-/** Step 3: PostgreSQL listens on the host's address. */
+/** Step 3 of the guide: makes PostgreSQL listen on the host's address. */
 export const listenOn = (node: string, address: string): readonly NodeCommand[] =>
-  edit(node, 'postgresql.conf', `s/^#listen_addresses = 'localhost'/listen_addresses = 'localhost, ${address}'/`);
+  editConfigFile(
+    node,
+    'postgresql.conf',
+    `s/^#listen_addresses = 'localhost'/listen_addresses = 'localhost, ${address}'/`,
+  );
 
-/** Step 3: the hosts at these addresses can log in. The lines go below `# IPv4 local connections:`. */
+/**
+ * Step 3 of the guide: lets the hosts at these addresses log in. The lines go below `# IPv4 local connections:` in
+ * `pg_hba.conf`.
+ */
 export const allowHosts = (node: string, addresses: readonly string[]): readonly NodeCommand[] => {
   const lines = addresses.map((address) => `host    openattic       openattic       ${`${address}/32`.padEnd(24)}md5`);
-  return edit(node, 'pg_hba.conf', `/^# IPv4 local connections:/a ${lines.join('\\n')}`);
+  return editConfigFile(node, 'pg_hba.conf', `/^# IPv4 local connections:/a ${lines.join('\\n')}`);
 };
 
 export const restartPostgres = (node: string): NodeCommand => on(node, 'systemctl', 'restart', 'postgresql');

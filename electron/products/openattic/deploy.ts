@@ -17,13 +17,16 @@ import {
 } from './commands.ts';
 import { hostNameOf, nodeKind, registered } from './hosts.ts';
 
-/** The four steps of openATTIC's "Installing a multi-node system", or those that an incomplete lab still needs. */
+/**
+ * Plans the deployment of an openATTIC lab in the four steps of its guide "Installing a multi-node system". For an
+ * incomplete lab, it only plans the steps that are still needed.
+ */
 export function deploySteps(lab: Lab): readonly Step[] {
   const { request, subnets, image, found, view } = lab;
   const nodes = requestedNodes(request, found);
   const [first = ''] = nodes;
   const kind = nodeKind(image);
-  const before = [
+  const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'openattic', kind),
     nodesStep(
       request,
@@ -32,13 +35,13 @@ export function deploySteps(lab: Lab): readonly Step[] {
       first,
     ),
   ];
-  if (!forms(request)) return before;
-  const known = registered(view);
-  const isNew = known.length === 0;
-  const missing = nodes.filter((node) => !known.includes(node));
+  if (!forms(request)) return infrastructureSteps;
+  const registeredHosts = registered(view);
+  const isNew = registeredHosts.length === 0;
+  const unregistered = nodes.filter((node) => !registeredHosts.includes(node));
   const primary = isNew ? first : primaryOf(databaseOf(lab));
   return [
-    ...before,
+    ...infrastructureSteps,
     ...steps(
       commandsStep('first', `Step 1: set up ${hostNameOf(primary)}`, isNew ? [[install(primary)]] : [], {
         asNodesStart: true,
@@ -48,23 +51,23 @@ export function deploySteps(lab: Lab): readonly Step[] {
     ...joinSteps(
       lab,
       primary,
-      missing.filter((node) => node !== primary),
+      unregistered.filter((node) => node !== primary),
     ),
     healthStep(nodes),
   ];
 }
 
-/** Steps 2 to 4 for other hosts. */
-export function joinSteps(lab: Lab, primary: string, others: readonly string[]): readonly Step[] {
-  if (others.length === 0) return [];
-  const names = listed(others.map(hostNameOf));
-  const addresses = others.map((node) => hostOf(lab, node));
+/** Returns steps 2 to 4 of the guide, which connect further hosts to the database on `primary`. */
+export function joinSteps(lab: Lab, primary: string, joiningNodes: readonly string[]): readonly Step[] {
+  if (joiningNodes.length === 0) return [];
+  const names = listed(joiningNodes.map(hostNameOf));
+  const addresses = joiningNodes.map((node) => hostOf(lab, node));
   return [
     commandsStep('password', `Step 2: read the password on ${hostNameOf(primary)}`, [[readPassword(primary)]]),
     commandsStep(
       'remote',
       `Step 2: configure the database on ${names}`,
-      others.map((node) => [writeDatabaseIni(node, hostNameOf(primary))]),
+      joiningNodes.map((node) => [writeDatabaseIni(node, hostNameOf(primary))]),
     ),
     commandsStep('database', `Step 3: let ${names} use the database on ${hostNameOf(primary)}`, [
       [...listenOn(primary, hostOf(lab, primary)), ...allowHosts(primary, addresses), restartPostgres(primary)],
@@ -72,12 +75,12 @@ export function joinSteps(lab: Lab, primary: string, others: readonly string[]):
     commandsStep(
       'others',
       `Step 4: set up ${names}`,
-      others.map((node) => [install(node)]),
+      joiningNodes.map((node) => [install(node)]),
     ),
   ];
 }
 
-/** Waits until all these hosts are registered, and use the database. */
+/** Returns the step that waits until all these hosts are registered and use the database. */
 export function healthStep(nodes: readonly string[]): StepOf<'wait'> {
   return {
     kind: 'wait',
@@ -98,7 +101,7 @@ function missingHosts({ members }: LabView, nodes: readonly string[]): string | 
   return null;
 }
 
-/** Lets all hosts use the database on this node. */
+/** Returns the step that points these hosts to the database on the node `primary`. */
 export const pointStep = (nodes: readonly string[], primary: string): Step =>
   commandsStep(
     'point',

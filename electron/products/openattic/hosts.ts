@@ -2,28 +2,34 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { NodeKind, NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { networks } from '../postgres/commands.ts';
 
-/** How many hosts know each other's names from the beginning. */
-const knownHosts = 9;
+/**
+ * The number of host names that every node can resolve from the start, so that hosts which are added later need no
+ * change on the others.
+ */
+const resolvableHostCount = 9;
 
 const shortName = (number: number) => `openattic${String(number).padStart(2, '0')}`;
 
-/** E.g. `openattic02.yourdomain.com` for `node-2`, as in openATTIC's documentation. */
+/** Returns the host name of a node, e.g. `openattic02.yourdomain.com` for `node-2`, as in openATTIC's documentation. */
 export const hostNameOf = (node: string): string => `${shortName(Number(node.replace('node-', '')))}.yourdomain.com`;
 
-/** A host that knows the names of all others, as with DNS. */
+/** Describes the container of an openATTIC host. It can resolve the names of all other hosts, as it would with DNS. */
 export const nodeKind = (image: string): NodeKind => ({
   image,
   networks,
   needs: ['become-users'],
   pids: 256,
-  names: (place) => ({ hostname: hostNameOf(place.node), hosts: otherHosts(place) }),
+  names: (addresses) => ({ hostname: hostNameOf(addresses.node), hosts: otherHosts(addresses) }),
 });
 
+/** Returns the addresses of the other hosts by their names. */
 function otherHosts({ number, address }: NodeAddresses): Readonly<Record<string, string>> {
   const subnet = (address['mgmt'] ?? '').replace(/\d+$/, '');
-  const others = Array.from({ length: knownHosts }, (_, index) => index + 1).filter((other) => other !== number);
+  const others = Array.from({ length: resolvableHostCount }, (_, index) => index + 1).filter(
+    (other) => other !== number,
+  );
   return Object.fromEntries(others.map((other) => [hostNameOf(`node-${other}`), `${subnet}${10 + other}`]));
 }
 
-/** Nodes in the shared list of hosts. */
+/** Returns the nodes that are registered as hosts in the shared database. */
 export const registered = (view: LabView | null): readonly string[] => (view?.members ?? []).map(({ name }) => name);

@@ -54,7 +54,7 @@ const info: Omit<RecipeInfo, 'actions'> = {
     'cat /etc/openattic/database.ini',
     'curl -H "Authorization: Token $(oaconfig token)" localhost:8080/openattic/api/hosts',
   ],
-  // The database only accepts the other hosts.
+  // Only the REST API is offered, because the database only accepts connections from the other hosts.
   connections: [
     {
       title: 'REST API',
@@ -68,12 +68,12 @@ const info: Omit<RecipeInfo, 'actions'> = {
   canResize: true,
 };
 
-/** What the agent and the tools for LVM and DRBD print. Their lines have no times. */
+/** The output of the agent and of the tools for LVM and DRBD. Its lines have no timestamps. */
 const agentLog: LogFile = { name: 'openattic', path: '/var/log/openattic.log', format: {} };
 
 /**
- * Several hosts that are managed as one, because they use the same database. A command goes to the host that owns the
- * object.
+ * The openATTIC recipe: several storage hosts that are managed as one, because they share a PostgreSQL database. A
+ * command on any host is forwarded to the host that owns the object.
  */
 export const openattic = defineRecipe({
   info,
@@ -110,7 +110,7 @@ export const openattic = defineRecipe({
   copies: () => postgresCopies,
   canary: {
     ...canaryOf(client, (_drill, nodes, primary) => nodes.map((node) => useDatabaseOn(node, primary))),
-    // pg_hba.conf only lists the other hosts.
+    // The test client connects to 127.0.0.1, because pg_hba.conf only lists the other hosts.
     client: (from) => sqlClient(from, client, '127.0.0.1'),
   },
   disk: postgresDisk,

@@ -11,7 +11,9 @@ import { healthStep, joinSteps } from './deploy.ts';
 import { hostNameOf, nodeKind, registered } from './hosts.ts';
 import type { Leaving } from '../../core/recipes/lab.ts';
 
-/** Steps 2 to 4 of the installation for a new host. */
+/**
+ * Plans adding a host to an openATTIC lab: creates the node, and runs steps 2 to 4 of the installation guide for it.
+ */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   return [
@@ -22,22 +24,22 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
 }
 
 /**
- * Removes a host with its storage, also from the shared list.
- * @throws LabError 'input/invalid' with field `node` for the host with the database, and for one with volumes without
- *   `force`
+ * Plans removing a host with its storage, and its entry in the shared list of hosts.
+ * @throws LabError 'input/invalid' with field `node` for the host with the database, and for one with volumes unless
+ *   `force` is set
  */
 export function removeSteps(lab: Lab & Leaving): readonly Step[] {
   const { node, view } = lab;
-  const remove = removeServer(lab);
-  if (!registered(view).includes(node)) return remove;
-  const by = primaryOf(databaseOf(lab));
-  if (by === node) throw new LabError('internal', 'The host with the database would remove itself.');
+  const serverRemovalSteps = removeServer(lab);
+  if (!registered(view).includes(node)) return serverRemovalSteps;
+  const primary = primaryOf(databaseOf(lab));
+  if (primary === node) throw new LabError('internal', 'The host with the database would remove itself.');
   return [
     ...giveUpStored(lab, ['volume'], consentToRemove(lab), 'Copy what you need, and delete them.'),
-    ...remove.slice(0, -1),
+    ...serverRemovalSteps.slice(0, -1),
     commandsStep('forget', `Remove ${hostNameOf(node)} from the list of hosts`, [
-      [on(by, 'oaconfig', 'hosts', 'delete', hostNameOf(node))],
+      [on(primary, 'oaconfig', 'hosts', 'delete', hostNameOf(node))],
     ]),
-    ...remove.slice(-1),
+    ...serverRemovalSteps.slice(-1),
   ];
 }

@@ -3,23 +3,29 @@ import type { RecipeTroubles, Trouble } from '../../core/recipes/troubles/troubl
 import { primaryTroubles, psqlClient } from '../postgres/troubles/troubles.ts';
 import { client, databaseIni } from './commands.ts';
 
-const setting = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIni})`;
+const readIniValue = (key: string) => `$(sed -n 's/^${key} *= *//p' ${databaseIni})`;
 
-/** The login that a host has now. */
-const connect = `export PGHOST=${setting('host')} PGUSER=${setting('user')} PGDATABASE=${setting('name')} PGPASSWORD=${setting('password')}`;
+/** A shell line that exports the host's current connection settings for libpq. */
+const exportConnection = `export PGHOST=${readIniValue('host')} PGUSER=${readIniValue('user')} PGDATABASE=${readIniValue('name')} PGPASSWORD=${readIniValue('password')}`;
 
-/** node-2 has no copy of the database, so it is no follower. */
-const onHost = (name: string, title: string, run: string, mend?: string): Trouble => ({
+/**
+ * Declares a trouble that runs a script on node-2. The node is named directly because it has no replica of the
+ * database, and so no role such as follower.
+ */
+const onHost = (name: string, title: string, run: string, repairScript?: string): Trouble => ({
   name,
   title,
   stage: [{ on: 'node-2', run }],
   says: { about: 'node-2' },
-  ...(mend === undefined ? {} : { mend: [{ on: 'node-2', run: mend }] }),
+  ...(repairScript === undefined ? {} : { mend: [{ on: 'node-2', run: repairScript }] }),
 });
 
-/** For `quorate recipe test`. */
+/**
+ * The troubles of the openATTIC recipe: the faults that `quorate recipe test` injects, each with the warning that
+ * Quorate must show.
+ */
 export const troubles: RecipeTroubles = {
-  client: { ...psqlClient(client, connect), works: 'oaconfig hosts' },
+  client: { ...psqlClient(client, exportConnection), works: 'oaconfig hosts' },
   troubles: [
     ...nodeTroubles({ leader: 'database' }),
     ...primaryTroubles(client),

@@ -21,19 +21,21 @@ import { setSynchronous } from './actions/synchronous.ts';
 import { databaseOf, hostOf } from './server-state.ts';
 
 /**
- * A drill promotes a standby with the commands of an operator.
- * @param client name of the clients' role and database
- * @param moved the commands that tell other programs on these nodes where the new primary is
+ * Describes how drills and Keep writing work in a PostgreSQL lab: the test client, how to kill the server, and the
+ * failover. There is no failover manager, so a drill promotes a standby with the commands that a human operator would
+ * use.
+ * @param client the name of the clients' role and database
+ * @param repointClients returns the commands that tell other programs on these nodes where the new primary is
  */
 export const canaryOf = (
   client: string,
-  moved: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
+  repointClients: (drill: DrillRequest, nodes: readonly string[], primary: string) => readonly NodeCommand[] = () => [],
 ): ClientSpec => ({
   database: 'postgres',
   client: (from) => sqlClient(from, client),
   killServer: (node) => asPostgres(node, 'pkill', '-KILL', '-F', pidFile),
   startServer,
-  heir: heirOf,
+  heir: choosePromotionCandidate,
   settingsNow: (database) => ({
     synchronous: isSynchronous(database) || database.replicas.some(({ sync }) => sync?.synchronous === true),
   }),
@@ -45,42 +47,43 @@ export const canaryOf = (
     holdWrites,
   },
   promote: (drill) => {
-    const successor = heirOf(drill);
-    if (successor === null) return [];
-    const others = standbysOf(drill).filter((node) => node !== successor);
-    const waits = others.length === 0 && drill.view.databases.some(isSynchronous);
+    const candidate = choosePromotionCandidate(drill);
+    if (candidate === null) return [];
+    const otherStandbys = listStandbys(drill).filter((node) => node !== candidate);
+    const wouldBlockCommits = otherStandbys.length === 0 && drill.view.databases.some(isSynchronous);
     return [
-      promoteServer(successor),
-      // Nobody is left to confirm its commits.
-      ...(waits ? [setSynchronous(successor, '')] : []),
-      ...others.map((node) => follow(node, hostOf(drill, successor))),
-      ...moved(drill, reachable(drill), successor),
+      promoteServer(candidate),
+      // Turn off synchronous replication, because no standby is left to confirm the new primary's commits.
+      ...(wouldBlockCommits ? [setSynchronous(candidate, '')] : []),
+      ...otherStandbys.map((node) => follow(node, hostOf(drill, candidate))),
+      ...repointClients(drill, listReachableNodes(drill), candidate),
     ];
   },
-  rejoin: (drill, typed) => {
-    const successor = heirOf(drill);
-    if (successor === null || !typed.some((command) => isSame(command, promoteServer(successor)))) return [];
+  rejoin: (drill, executedCommands) => {
+    const candidate = choosePromotionCandidate(drill);
+    if (candidate === null || !executedCommands.some((command) => isSame(command, promoteServer(candidate)))) return [];
     const { target } = drill;
-    const reset = typed.filter((command) => isSame(command, setSynchronous(successor, '')));
+    const synchronousResets = executedCommands.filter((command) => isSame(command, setSynchronous(candidate, '')));
     return [
       awaitServer(target),
       stopServer(target),
-      rewindTo(target, hostOf(drill, successor)),
+      rewindTo(target, hostOf(drill, candidate)),
       startServer(target),
-      ...reset.map(() => setSynchronous(successor, anyStandby)),
-      ...moved(drill, [target], successor),
+      ...synchronousResets.map(() => setSynchronous(candidate, anyStandby)),
+      ...repointClients(drill, [target], candidate),
     ];
   },
 });
 
 /**
- * New sessions can only read, and libpq passes such a server over. A rewind replaces the setting with that of the new
- * primary.
+ * Returns the commands that block and unblock writes on a primary, for a switchover. New sessions become read-only, and
+ * libpq skips such a server. A rewind replaces the setting with that of the new primary.
  */
 const holdWrites = (node: string) => ({
   hold: [
     sql(node, 'ALTER SYSTEM SET default_transaction_read_only = on', 'SELECT pg_reload_conf()'),
-    // In a new session, which the server only starts after the reload. Open transactions could still commit.
+    // Terminate the existing sessions, whose open transactions could still commit. This runs in a new session, which
+    // the server only starts after the reload.
     sql(
       node,
       "SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()",
@@ -89,23 +92,23 @@ const holdWrites = (node: string) => ({
   release: [sql(node, 'ALTER SYSTEM RESET default_transaction_read_only', 'SELECT pg_reload_conf()')],
 });
 
-/** Other nodes that run and are connected, so that commands reach them. */
-const reachable = ({ view, target }: DrillRequest) =>
+/** Returns the nodes other than the drill's target that are running and connected, so that commands reach them. */
+const listReachableNodes = ({ view, target }: DrillRequest) =>
   view.nodes.filter(({ name, state, cut }) => name !== target && state === 'running' && !cut).map(({ name }) => name);
 
 const isSame = (a: NodeCommand, b: NodeCommand) => JSON.stringify(a) === JSON.stringify(b);
 const isSynchronous = ({ commitsNeed }: { readonly commitsNeed?: readonly string[] }) => commitsNeed !== undefined;
 
-/** Standbys that replicate, other than the lost node. */
-const standbysOf = (drill: DrillRequest) => followers(databaseOf(drill)).filter((node) => node !== drill.target);
+/** Returns the standbys that replicate, other than the drill's target. */
+const listStandbys = (drill: DrillRequest) => followers(databaseOf(drill)).filter((node) => node !== drill.target);
 
 /**
- * The standby that has most of the primary's changes. Null if the lost node was not the primary, or if no standby
- * replicates.
+ * Chooses the standby to promote: the one with the least lag. Returns null if the drill's target was not the primary,
+ * or if no standby replicates.
  */
-function heirOf(drill: DrillRequest): string | null {
+function choosePromotionCandidate(drill: DrillRequest): string | null {
   const database = databaseOf(drill);
   if (quorumOf(database).leader !== drill.target) return null;
-  const lag = (node: string) => replicaOn(database, node)?.sync?.lag?.bytes ?? Number.POSITIVE_INFINITY;
-  return standbysOf(drill).toSorted((a, b) => lag(a) - lag(b))[0] ?? null;
+  const getLagBytes = (node: string) => replicaOn(database, node)?.sync?.lag?.bytes ?? Number.POSITIVE_INFINITY;
+  return listStandbys(drill).toSorted((a, b) => getLagBytes(a) - getLagBytes(b))[0] ?? null;
 }

@@ -3,11 +3,14 @@ import { on } from '../../core/recipes/commands.ts';
 import type { NodeAddresses } from '../../core/recipes/lab-objects.ts';
 import { serverLog } from './logs.ts';
 
-/** Clients and replication use the same network. */
+/** The lab's only network, which clients and replication share. */
 export const networks = [{ role: 'mgmt', title: 'Management', internal: false }] as const;
+/** The name and address of a node in a PostgreSQL lab. */
 export type Server = NodeAddresses<'mgmt'>;
 
-/** Debian's folders of the cluster `17/main`. */
+/**
+ * The directory with PostgreSQL's programs. This path and the following ones are Debian's, for the cluster `17/main`.
+ */
 export const programs = '/usr/lib/postgresql/17/bin';
 export const settingsFolder = '/etc/postgresql/17/main';
 export const dataFolder = '/var/lib/postgresql/17/main';
@@ -15,41 +18,47 @@ export const walFolder = `${dataFolder}/pg_wal`;
 const logFile = serverLog.path;
 export const pidFile = '/var/run/postgresql/17-main.pid';
 
-/** Passwords for libpq: of the role `replicator` for the user postgres, and of the clients' role for root. */
+/**
+ * The libpq password files. This one, of the user postgres, has the password of the role `replicator`. The next one, of
+ * root, has that of the clients' role.
+ */
 const passwordFile = '/var/lib/postgresql/.pgpass';
 export const clientPasswordFile = '/root/.pgpass';
 
 /**
- * A command as the user who owns the data. Without CAP_DAC_OVERRIDE and CAP_KILL, root can neither read it nor stop the
- * server.
+ * Builds a command that runs as the user postgres, who owns the data. Without CAP_DAC_OVERRIDE and CAP_KILL, root can
+ * neither read the data nor stop the server.
  */
-export const asPostgres = (node: string, ...words: readonly Word[]): NodeCommand =>
-  on(node, 'runuser', '-u', 'postgres', '--', ...words);
+export const asPostgres = (node: string, ...args: readonly Word[]): NodeCommand =>
+  on(node, 'runuser', '-u', 'postgres', '--', ...args);
 
 /**
- * `pg_ctl` finds the data through Debian's settings. `pg_ctlcluster` does the same, but its start takes two seconds
- * longer.
+ * Builds a `pg_ctl` command, which finds the data directory through Debian's configuration. `pg_ctlcluster` would do
+ * the same, but its start takes two seconds longer.
  */
-const pgCtl = (node: string, verb: string, ...rest: readonly string[]) =>
-  asPostgres(node, `${programs}/pg_ctl`, verb, `--pgdata=${settingsFolder}`, ...rest);
+const pgCtl = (node: string, verb: string, ...options: readonly string[]) =>
+  asPostgres(node, `${programs}/pg_ctl`, verb, `--pgdata=${settingsFolder}`, ...options);
 
 export const startServer = (node: string) => pgCtl(node, 'start', `--log=${logFile}`);
-/** A primary that is stopped like this first sends everything to its standbys. */
+/** Builds a fast shutdown. A primary sends all its WAL to its standbys before it exits. */
 export const stopServer = (node: string) => pgCtl(node, 'stop', '--mode=fast');
 /**
- * Brings a server back in any state: stopped, still stopping, or hanging. It recovers all commits from its write-ahead
- * log.
+ * Builds an immediate restart, which works whether the server is stopped, still stopping, or hanging. Crash recovery
+ * restores all commits from the write-ahead log.
  */
 export const restartServer = (node: string) => pgCtl(node, 'restart', '--mode=immediate', `--log=${logFile}`);
-/** Ends a server that does not react to `pg_ctl`, with all its sessions, and returns when they are gone. */
+/**
+ * Builds the command that kills a server which does not react to `pg_ctl`, with all its sessions. It returns when they
+ * have exited.
+ */
 export const killServer = (node: string) =>
   asPostgres(node, 'sh', '-c', 'while pkill -KILL -x postgres; do sleep 0.1; done');
 export const reloadServer = (node: string) => pgCtl(node, 'reload');
 export const promoteServer = (node: string) => pgCtl(node, 'promote');
 
 /**
- * Creates an empty database cluster. `pg_rewind` needs the checksums, and root reads the files through its group. Only
- * a crash of the whole machine could lose what is not synced yet, and on a busy disk syncing takes most of the time.
+ * Builds the `initdb` command. `pg_rewind` needs the checksums, and root reads the files through the group. Syncing is
+ * skipped: it takes most of the time on a busy disk, and only a crash of the whole machine could lose unsynced files.
  */
 export const initialise = (node: string) =>
   asPostgres(
@@ -62,18 +71,30 @@ export const initialise = (node: string) =>
     dataFolder,
   );
 
-/** Runs SQL as the superuser. @param statements each without its semicolon */
+/**
+ * Builds a `psql` command that runs SQL as the superuser.
+ * @param statements the statements, each without its semicolon
+ */
 export function sql(node: string, ...statements: readonly string[]): NodeCommand {
   return on(node, 'psql', ...statements.flatMap((statement) => ['-c', statement]));
 }
 
-/** Runs a query as the superuser, for its values only: a line for each row, with `|` between the columns. */
+/**
+ * Builds a `psql` command that runs a query as the superuser and prints only its values: a line for each row, with `|`
+ * between the columns.
+ */
 export const query = (node: string, statement: string): NodeCommand => on(node, 'psql', '-XAtc', statement);
 
-/** How a standby finds its primary. It reads the password from its own file. */
+/**
+ * Returns the connection string with which a standby reaches its primary. The password comes from the standby's
+ * password file.
+ */
 export const connectionTo = (host: string) => `host=${host} port=5432 user=replicator`;
 
-/** Copies the primary's data into an empty folder of a node, as a standby. */
+/**
+ * Builds the `pg_basebackup` command that copies the data of the primary at `host` into an empty directory, configured
+ * as a standby.
+ */
 export const copyFrom = (node: string, host: string, folder = dataFolder) =>
   asPostgres(
     node,
@@ -82,8 +103,8 @@ export const copyFrom = (node: string, host: string, folder = dataFolder) =>
   );
 
 /**
- * Removes what only this node has since its history separated from the primary's, and makes it a standby. The server
- * must be stopped.
+ * Builds the `pg_rewind` command, which discards what this node has written since its timeline diverged from that of
+ * the primary at `host`, and configures it as a standby. The server must be stopped.
  */
 export const rewindTo = (node: string, host: string, ...options: readonly string[]) =>
   asPostgres(
@@ -92,42 +113,50 @@ export const rewindTo = (node: string, host: string, ...options: readonly string
     ...[`--source-server=${connectionTo(host)} dbname=postgres`, '--write-recovery-conf', ...options],
   );
 
-/** Lets a running standby follow another primary. */
+/** Builds the command that makes a running standby follow the primary at `host`. */
 export const follow = (node: string, host: string) =>
   sql(node, `ALTER SYSTEM SET primary_conninfo = '${connectionTo(host)}'`, 'SELECT pg_reload_conf()');
 
-/** Waits until the server of a starting node accepts sessions. */
+/** Builds the command that waits until the server of a starting node accepts sessions. */
 export const awaitServer = (node: string) => on(node, 'await-server');
 
 /** The value for `synchronous_standby_names` with which a commit waits until any standby has it. */
 export const anyStandby = 'ANY 1 (*)';
 
 /**
- * `pg_rewind` needs the old primary's write-ahead log since the other one was promoted, but by default a restart
- * removes it.
+ * The value of `wal_keep_size`. `pg_rewind` needs the old primary's write-ahead log since the promotion, but by default
+ * a restart removes it.
  */
-const walKept = '256MB';
+const walKeepSize = '256MB';
 
-/** Keeps the write-ahead log that `pg_rewind` needs. New standbys copy this setting. */
-export const keepLogs = (node: string) => sql(node, `ALTER SYSTEM SET wal_keep_size = '${walKept}'`);
+/**
+ * Builds the command that makes a server retain the write-ahead log that `pg_rewind` needs. New standbys copy this
+ * setting.
+ */
+export const keepLogs = (node: string) => sql(node, `ALTER SYSTEM SET wal_keep_size = '${walKeepSize}'`);
 
-/** Settings that are the same on every node, so that each can be the primary. */
+/**
+ * Builds the command that writes the replication settings. Every node gets them, so that each can become the primary.
+ */
 export function writeSettings(node: string, synchronous: boolean): NodeCommand {
   const lines = [
     "listen_addresses = '*'",
     `cluster_name = '${node}'`,
-    `wal_keep_size = ${walKept}`,
+    `wal_keep_size = ${walKeepSize}`,
     ...(synchronous ? [`synchronous_standby_names = '${anyStandby}'`] : []),
   ];
   return { ...on(node, 'tee', `${settingsFolder}/conf.d/replication.conf`), stdin: [lines.join('\n')] };
 }
 
-/** Lets standbys and clients connect from the networks of the node, and from nowhere else. */
+/**
+ * Builds the command that adds rules to `pg_hba.conf`, so that standbys and clients can connect from the node's own
+ * networks and from nowhere else.
+ */
 export function allowClients(node: string, client: string): NodeCommand {
   const rules = [
     'host replication replicator samenet scram-sha-256',
     'host postgres replicator samenet scram-sha-256',
-    // A loaded file can bring databases of its own.
+    // Clients may use all databases, because a loaded dump can create its own.
     `host all ${client} samenet scram-sha-256`,
   ];
   return { ...on(node, 'tee', '-a', `${settingsFolder}/pg_hba.conf`), stdin: [rules.join('\n')] };
@@ -135,26 +164,26 @@ export function allowClients(node: string, client: string): NodeCommand {
 
 const secret = (name: string) => ({ capture: { name, secret: true } });
 
-/** Makes a password, which is masked everywhere. */
+/** Builds the command that generates a password and captures it as a secret, which is masked in all output. */
 export const newPassword = (node: string, name: string): NodeCommand => ({
   ...on(node, 'openssl', 'rand', '-hex', '16'),
   ...secret(name),
 });
 
-/** The names of captured passwords: of standbys, and of clients. */
+/** The names under which a plan captures the passwords of standbys and of clients. */
 export const passwords = { replicator: 'replicator-password', client: 'client-password' } as const;
 
-/** Reads the passwords that a node has. */
+/** Builds the commands that capture both passwords from the password files of a node. */
 export const knownPasswords = (node: string): readonly NodeCommand[] => [
   { ...asPostgres(node, 'sed', 's/.*://', passwordFile), ...secret(passwords.replicator) },
-  knownClientPassword(node),
+  captureClientPassword(node),
 ];
-const knownClientPassword = (node: string): NodeCommand => ({
+const captureClientPassword = (node: string): NodeCommand => ({
   ...on(node, 'sed', 's/.*://', clientPasswordFile),
   ...secret(passwords.client),
 });
 
-/** Stores both passwords on a node, where only their users can read them. */
+/** Builds the commands that store both captured passwords on a node, readable only by their users. */
 export const writePasswords = (node: string, client: string): readonly NodeCommand[] => [
   {
     ...asPostgres(node, 'sh', '-c', `umask 077; cat >${passwordFile}`),
@@ -167,14 +196,15 @@ export const writePasswords = (node: string, client: string): readonly NodeComma
 ];
 
 /**
- * Gives a node the passwords that it does not have yet. Those that it has stay, because clients and standbys use them.
+ * Builds the commands that generate the password files that a node lacks. Existing passwords are kept, because clients
+ * and standbys use them.
  */
 export const completePasswords = (node: string, client: string): readonly NodeCommand[] => {
-  const unlessThere = (file: string, role: string) =>
+  const createIfMissing = (file: string, role: string) =>
     `umask 077; test -s ${file} || echo "*:*:*:${role}:$(openssl rand -hex 16)" >${file}`;
   return [
-    asPostgres(node, 'sh', '-c', unlessThere(passwordFile, 'replicator')),
-    on(node, 'sh', '-c', unlessThere(clientPasswordFile, client)),
+    asPostgres(node, 'sh', '-c', createIfMissing(passwordFile, 'replicator')),
+    on(node, 'sh', '-c', createIfMissing(clientPasswordFile, client)),
   ];
 };
 
@@ -187,32 +217,32 @@ const rewindFunctions = [
 ];
 
 /**
- * Creates the role for standbys and the role of clients in one transaction, each unless it exists. With synchronous
- * replication it would wait for a standby, which needs these roles first.
+ * Builds the command that creates the replication role and the clients' role in one transaction, each unless it exists.
+ * It commits locally, because with synchronous replication it would wait for a standby, which needs these roles first.
  */
 export function createRoles(node: string, client: string | null): NodeCommand {
-  const unlessThere = (role: string, options: string, password: string, more = ''): readonly Word[] => [
+  const createIfMissing = (role: string, options: string, password: string, extraSql = ''): readonly Word[] => [
     `SELECT to_regrole('${role}') IS NULL AS missing \\gset\n\\if :missing\n`,
     `CREATE ROLE ${role} ${options} PASSWORD '`,
     { captured: password },
-    `';\n${more}\\endif\n`,
+    `';\n${extraSql}\\endif\n`,
   ];
   const grant = `GRANT EXECUTE ON FUNCTION ${rewindFunctions.join(', ')} TO replicator;\n`;
   return {
     ...on(node, 'psql', '--set=ON_ERROR_STOP=1', '--single-transaction'),
     stdin: [
       'SET LOCAL synchronous_commit = local;\n',
-      ...unlessThere('replicator', 'LOGIN REPLICATION', passwords.replicator, grant),
-      ...(client === null ? [] : unlessThere(client, 'LOGIN', passwords.client)),
+      ...createIfMissing('replicator', 'LOGIN REPLICATION', passwords.replicator, grant),
+      ...(client === null ? [] : createIfMissing(client, 'LOGIN', passwords.client)),
     ],
   };
 }
 
-/** Creates the clients' database, with the name of their role. */
+/** Builds the command that creates the clients' database, which has the name of their role. */
 export const createDatabase = (node: string, client: string) =>
   on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'createdb', `--owner=${client}`, client);
 
-/** The same, unless it exists. */
+/** Like {@link createDatabase}, but does nothing if the database exists. */
 export const completeDatabase = (node: string, client: string): NodeCommand => ({
   ...on(node, 'env', 'PGOPTIONS=-c synchronous_commit=local', 'psql', '--set=ON_ERROR_STOP=1'),
   stdin: [

@@ -4,17 +4,19 @@ import type { RecipeData } from '../../core/recipes/data/data.ts';
 import { scriptedData } from '../../core/recipes/data/scripted-data.ts';
 
 /**
- * Saves and loads the databases of the primary with `pg-data`, as the recipe `patroni` does.
- * @param clients the database for a dump that names none
+ * Describes how `quorate` saves and loads the databases of the primary. It uses the script `pg-data` of the recipe
+ * `patroni`.
+ * @param database the ID of the lab's replicated database
+ * @param clientDatabase the database into which a dump is loaded if it names none
  */
-export const postgresData = (database: string, clients: string): RecipeData =>
+export const postgresData = (database: string, clientDatabase: string): RecipeData =>
   scriptedData({
     database,
     accepts: dataFeatures,
     programs: () => programsIn('recipes', 'patroni', 'data'),
-    save: `pg-data save ${clients} "$file"`,
-    check: `pg-data check ${clients} "$@"`,
-    prepare: `pg-data prepare ${clients}`,
-    load: `pg-data load ${clients}`,
-    discard: `pg-data discard ${clients}`,
+    save: `pg-data save ${clientDatabase} "$file"`,
+    check: `pg-data check ${clientDatabase} "$@"`,
+    prepare: `pg-data prepare ${clientDatabase}`,
+    load: `pg-data load ${clientDatabase}`,
+    discard: `pg-data discard ${clientDatabase}`,
   });

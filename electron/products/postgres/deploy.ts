@@ -28,17 +28,20 @@ import { healthStep } from './health-step.ts';
 import { databaseOf, hostOf, namesOf, placeAt } from './server-state.ts';
 import { adoptSettings, readSettingsStep } from './new-standby.ts';
 
-/** The role of clients, and the name of their database. */
+/** The name of the clients' role and of their database. */
 export const client = 'app';
 
-/** A node whose root can become the user postgres. */
+/** Describes the container of a PostgreSQL node, whose root must be able to become the user postgres. */
 export const nodeKind = (image: string): NodeKind => ({ image, networks, needs: ['become-users'], pids: 256 });
 
-/** Creates the primary and its standbys, or finishes an incomplete lab. Nodes that have data are not changed. */
+/**
+ * Plans the deployment of a PostgreSQL lab: creates the primary, and copies it to the standbys. The same plan finishes
+ * an incomplete lab, and does not change nodes that have data.
+ */
 export function deploySteps(lab: Lab): readonly Step[] {
   const { request, subnets, image } = lab;
   const nodes = requestedNodes(request, lab.found);
-  const before = [
+  const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'postgres', nodeKind(image)),
     nodesStep(
       request,
@@ -47,12 +50,12 @@ export function deploySteps(lab: Lab): readonly Step[] {
       nodes[0],
     ),
   ];
-  if (!forms(request)) return before;
-  const { primary, missing, stopped } = stateOf(lab, nodes);
+  if (!forms(request)) return infrastructureSteps;
+  const { primary, missing, stopped } = readDeploymentState(lab, nodes);
   const isNew = missing.includes(primary);
   const standbys = missing.filter((node) => node !== primary);
   return [
-    ...before,
+    ...infrastructureSteps,
     ...steps(
       commandsStep('primary', `Create the database on ${primary}`, isNew ? [primaryChain(lab, primary)] : [], {
         asNodesStart: true,
@@ -62,7 +65,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
         `Start the ${stopped.length === 1 ? 'server' : 'servers'} on ${listed(stopped)}`,
         stopped.map((node) => [startServer(node)]),
       ),
-      commandsStep('roles', `Create what is missing on ${primary}`, isNew ? [] : [missingOn(lab, primary)]),
+      commandsStep('roles', `Create what is missing on ${primary}`, isNew ? [] : [completePrimary(lab, primary)]),
       ...(isNew || standbys.length === 0 ? [] : [passwordStep(primary), readSettingsStep(primary)]),
       copyStep(lab, primary, standbys, { adoptsSettings: !isNew }),
     ),
@@ -70,20 +73,21 @@ export function deploySteps(lab: Lab): readonly Step[] {
   ];
 }
 
+/** Whether Quorate sets up the servers. With the setting `form` off, it only starts the nodes. */
 export const forms = ({ settings }: LabRequest): boolean => settings['form'] !== false;
 const isSynchronous = ({ settings }: LabRequest): boolean => settings['synchronous'] === true;
 
-/** Leaves out steps without commands. */
-export const steps = (...all: readonly Step[]): readonly Step[] =>
-  all.filter((step) => step.kind !== 'commands' || step.chains.length > 0);
+/** Returns these steps without the command steps that have no commands. */
+export const steps = (...candidates: readonly Step[]): readonly Step[] =>
+  candidates.filter((step) => step.kind !== 'commands' || step.chains.length > 0);
 
-/** Reads the passwords of the lab, for a new standby. */
+/** Returns the step that captures the lab's passwords on the primary, for a new standby. */
 export const passwordStep = (primary: string): Step =>
   commandsStep('passwords', `Read the passwords on ${primary}`, [knownPasswords(primary)]);
 
 /**
- * Copies the data of the primary to new standbys, and starts them. The passwords must be known, and with
- * `adoptsSettings` the settings.
+ * Returns the step that copies the primary's data to new standbys and starts them. Earlier steps must have captured the
+ * passwords and, with `adoptsSettings`, the primary's configuration files.
  */
 export function copyStep(
   lab: Lab,
@@ -95,7 +99,7 @@ export function copyStep(
     'copy',
     `Copy the database to ${listed(standbys)}`,
     standbys.map((node) => [
-      ...settingsOf(lab, node, user),
+      ...configureNode(lab, node, user),
       ...(adoptsSettings ? adoptSettings(lab, primary, node) : []),
       ...writePasswords(node, user),
       copyFrom(node, hostOf(lab, primary)),
@@ -105,13 +109,13 @@ export function copyStep(
   );
 }
 
-const settingsOf = ({ request }: Lab, node: string, user: string): readonly NodeCommand[] => [
+const configureNode = ({ request }: Lab, node: string, user: string): readonly NodeCommand[] => [
   writeSettings(node, isSynchronous(request)),
   allowClients(node, user),
 ];
 
 const primaryChain = (lab: Lab, node: string): readonly NodeCommand[] => [
-  ...settingsOf(lab, node, client),
+  ...configureNode(lab, node, client),
   initialise(node),
   startServer(node),
   newPassword(node, passwords.replicator),
@@ -122,10 +126,10 @@ const primaryChain = (lab: Lab, node: string): readonly NodeCommand[] => [
 ];
 
 /**
- * What a primary with data can lack if a deploy was interrupted. A stopped server lists neither roles nor databases, so
- * these commands keep whatever exists.
+ * Returns the commands that create the roles and the database that a primary can lack after an interrupted deployment.
+ * A stopped server lists neither roles nor databases, so the commands keep whatever exists.
  */
-function missingOn({ view }: Lab, node: string): readonly NodeCommand[] {
+function completePrimary({ view }: Lab, node: string): readonly NodeCommand[] {
   const roles = [...completePasswords(node, client), ...knownPasswords(node), createRoles(node, client)];
   return [
     ...(namesOf(view, 'role').includes(client) ? [] : roles),
@@ -133,7 +137,7 @@ function missingOn({ view }: Lab, node: string): readonly NodeCommand[] {
   ];
 }
 
-interface State {
+interface DeploymentState {
   readonly primary: string;
   /** Nodes without data. */
   readonly missing: readonly string[];
@@ -142,20 +146,21 @@ interface State {
 }
 
 /**
- * @throws LabError 'source/silent' if a server may be running but does not respond; 'input/invalid' if somebody must
+ * Determines the primary, and which nodes still need data or a start.
+ * @throws LabError 'source/silent' if a server may be running but does not respond; 'input/invalid' if the user must
  *   first choose the primary
  */
-function stateOf(lab: Lab, nodes: readonly string[]): State {
+function readDeploymentState(lab: Lab, nodes: readonly string[]): DeploymentState {
   const [first = ''] = nodes;
   const hasRun = (node: string) => lab.found.nodes.some((one) => one.node === node && one.state !== 'created');
   if (!nodes.some(hasRun)) return { primary: first, missing: nodes, stopped: [] };
   const database = databaseOf(lab);
   const missing = nodes.filter((node) => !hasRun(node) || replicaOn(database, node)?.kind === 'none');
   if (missing.length === nodes.length) return { primary: first, missing, stopped: [] };
-  const silent = nodes.find((node) => !missing.includes(node) && isSilent(database, node));
-  if (silent !== undefined)
-    throw new LabError('source/silent', `It is unknown whether the server of ${silent} runs.`, {
-      fix: `Restart ${silent}, then finish the lab.`,
+  const unresponsive = nodes.find((node) => !missing.includes(node) && isUnresponsive(database, node));
+  if (unresponsive !== undefined)
+    throw new LabError('source/silent', `It is unknown whether the server of ${unresponsive} runs.`, {
+      fix: `Restart ${unresponsive}, then finish the lab.`,
     });
   const stopped = nodes.filter((node) => replicaOn(database, node)?.kind === 'stopped');
   const { leaders } = quorumOf(database);
@@ -164,24 +169,24 @@ function stateOf(lab: Lab, nodes: readonly string[]): State {
       field: 'lab',
       fix: 'Make one of them a standby first.',
     });
-  // The last known role of a stopped server is that of its files.
-  const [only, second] = stopped.filter((node) => replicaOn(database, node)?.leads === true);
-  const [primary = second === undefined ? only : undefined] = leaders;
+  // If no primary is running, take the only stopped server whose files are those of a primary.
+  const [stoppedPrimary, secondStoppedPrimary] = stopped.filter((node) => replicaOn(database, node)?.leads === true);
+  const [primary = secondStoppedPrimary === undefined ? stoppedPrimary : undefined] = leaders;
   if (primary === undefined)
     throw new LabError('input/invalid', 'There is no primary.', {
       field: 'lab',
-      fix: `${second === undefined ? 'Promote the standby' : 'Start the server'} whose rows you want to keep, then finish the lab.`,
+      fix: `${secondStoppedPrimary === undefined ? 'Promote the standby' : 'Start the server'} whose rows you want to keep, then finish the lab.`,
     });
-  // Another old primary would split the cluster.
-  const old = stopped.find((node) => node !== primary && replicaOn(database, node)?.leads === true);
-  if (old === undefined) return { primary, missing, stopped };
-  throw new LabError('input/invalid', `${old} would start as a second primary, beside ${primary}.`, {
+  // Starting another former primary would cause a split brain.
+  const formerPrimary = stopped.find((node) => node !== primary && replicaOn(database, node)?.leads === true);
+  if (formerPrimary === undefined) return { primary, missing, stopped };
+  throw new LabError('input/invalid', `${formerPrimary} would start as a second primary, beside ${primary}.`, {
     field: 'lab',
-    fix: `Make it a standby first: \`quorate do ${lab.request.name} rejoin ${old}\``,
+    fix: `Make it a standby first: \`quorate do ${lab.request.name} rejoin ${formerPrimary}\``,
   });
 }
 
-function isSilent(database: DatabaseView, node: string): boolean {
+function isUnresponsive(database: DatabaseView, node: string): boolean {
   const replica = replicaOn(database, node);
   return replica?.answers !== true && replica?.kind !== 'stopped';
 }

@@ -1,10 +1,13 @@
 import type { Operator, Printed } from '../../core/steps/step.ts';
 import { asPostgres } from './commands.ts';
 
-/** The limit -2 marks what an interrupted `DROP DATABASE` has left. */
-const databases = 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1';
-const script = `psql -XAt0c '${databases}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
+/**
+ * Lists the databases that accept connections. A connection limit of -2 marks the remains of an interrupted
+ * `DROP DATABASE`.
+ */
+const listDatabasesQuery = 'SELECT datname FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY 1';
+const script = `psql -XAt0c '${listDatabasesQuery}' | xargs -0 -I{} env PGDATABASE={} psql -XAtc "$1"`;
 
-/** Runs a query in all databases of a server. It goes on after one that fails. */
+/** Runs a query in every database of the server on a node, and continues after a database in which it fails. */
 export const inEachDatabase = (operator: Operator, node: string, query: string): Promise<Printed> =>
   operator.attempt(asPostgres(node, 'bash', '-o', 'pipefail', '-c', script, 'bash', query));

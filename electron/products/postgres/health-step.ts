@@ -4,23 +4,27 @@ import { missingActive, missingFollowing, replicaOn } from '../../core/recipes/p
 import { sql } from './commands.ts';
 import { roleWords } from './server-state.ts';
 
-/** What is missing until one of these nodes is the primary and all others replicate from it. Null if nothing is. */
+/**
+ * Returns why the lab is not healthy yet, or null once one of these nodes is the primary and all others replicate from
+ * it.
+ */
 export function missingRoles(databases: readonly DatabaseView[], nodes: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined) return 'PostgreSQL is not observed yet';
   const missing = missingActive(database, nodes, roleWords, (node) => missingStandby(database, node));
-  // What the user has done to the clients, or to a disk, does not keep a standby from joining.
-  const isOthers = database.clientCheck?.works === false || database.outage?.partly === true;
-  return missing ?? (isOthers ? null : (database.outage?.why ?? null));
+  // Ignore an outage that the user has caused for the clients or on a disk, because it does not keep a standby from
+  // joining.
+  const isUnrelatedOutage = database.clientCheck?.works === false || database.outage?.partly === true;
+  return missing ?? (isUnrelatedOutage ? null : (database.outage?.why ?? null));
 }
 
-/** Why a standby does not replicate yet. Null if it does. */
+/** Returns why a standby does not replicate yet, or null if it does. */
 export function missingStandby(database: DatabaseView, node: string): string | null {
   const isListed = replicaOn(database, node)?.sync?.lag !== null;
   return missingFollowing(database, node) ?? (isListed ? null : 'the primary does not list it yet');
 }
 
-/** Waits until one server is the primary, and the others replicate from it. */
+/** Returns the step that waits until one server is the primary and the others replicate from it. */
 export function healthStep(nodes: readonly string[]): StepOf<'wait'> {
   return {
     kind: 'wait',
@@ -32,7 +36,7 @@ export function healthStep(nodes: readonly string[]): StepOf<'wait'> {
   };
 }
 
-/** What the primary reports about its standbys. */
+/** Builds the query that shows what the primary reports about its standbys. */
 export const status = (node: string) =>
   sql(
     node,

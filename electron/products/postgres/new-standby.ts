@@ -5,31 +5,43 @@ import type { NodeCommand, Step } from '../../core/steps/step.ts';
 import { asPostgres, connectionTo, settingsFolder } from './commands.ts';
 import { hostOf } from './server-state.ts';
 
-/** They can contain passwords. */
-const settings = { name: 'settings', secret: true, foreign: true } as const;
+/** Captures the primary's configuration files. They are treated as a secret, because they can contain passwords. */
+const settingsCapture = { name: 'settings', secret: true, foreign: true } as const;
 
 const bash = (node: string, script: string) => asPostgres(node, 'bash', '-eo', 'pipefail', '-c', script);
 
-/** Debian keeps the settings outside the data, so `pg_basebackup` only copies those of `ALTER SYSTEM`. */
+/**
+ * Returns the step that captures the primary's configuration files for a new standby. Debian keeps them outside the
+ * data directory, so `pg_basebackup` only copies the settings of `ALTER SYSTEM`.
+ */
 export const readSettingsStep = (primary: string): Step =>
   commandsStep('settings', `Read the settings on ${primary}`, [
-    [{ ...bash(primary, `tar -C ${settingsFolder} --ignore-failed-read -cz . | base64 -w0`), capture: settings }],
+    [
+      {
+        ...bash(primary, `tar -C ${settingsFolder} --ignore-failed-read -cz . | base64 -w0`),
+        capture: settingsCapture,
+      },
+    ],
   ]);
 
-/** Gives a node what {@link readSettingsStep} has read, with its own name and address. */
+/**
+ * Builds the commands that give a node the files which {@link readSettingsStep} has captured, with the node's own name
+ * and address.
+ */
 export function adoptSettings(lab: Lab, primary: string, node: string): readonly NodeCommand[] {
-  const own = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${hostOf(lab, primary)}\\b/${hostOf(lab, node)}/`;
+  const sedScript = `/^ *cluster_name/s/=.*/= '${node}'/; /^ *listen_addresses/s/\\b${hostOf(lab, primary)}\\b/${hostOf(lab, node)}/`;
   return [
-    { ...bash(node, `base64 -d | tar -C ${settingsFolder} -xzp`), stdin: [{ captured: settings.name }] },
-    bash(node, `sed -i "${own}" ${settingsFolder}/postgresql.conf ${settingsFolder}/conf.d/*.conf`),
-    // Files of root now belong to postgres, and root can only edit them through that group.
+    { ...bash(node, `base64 -d | tar -C ${settingsFolder} -xzp`), stdin: [{ captured: settingsCapture.name }] },
+    bash(node, `sed -i "${sedScript}" ${settingsFolder}/postgresql.conf ${settingsFolder}/conf.d/*.conf`),
+    // The extracted files belong to postgres, even those that were root's, so root can only edit them through the
+    // group.
     bash(node, `chmod g+w ${settingsFolder}/*.conf ${settingsFolder}/conf.d/*.conf`),
   ];
 }
 
 /**
- * A new standby starts from the files, not from the running values, and refuses to start with lower limits than its
- * primary.
+ * A script that fails if the primary's configuration files have lower limits than its running server. A new standby
+ * starts from those files, and refuses to start with lower limits than its primary.
  */
 const checkSettingsFiles = `for name in max_connections max_prepared_transactions max_locks_per_transaction max_wal_senders max_worker_processes; do
   stored=$(/usr/lib/postgresql/17/bin/postgres -D ${settingsFolder} -C $name)
@@ -37,25 +49,29 @@ const checkSettingsFiles = `for name in max_connections max_prepared_transaction
   [ "$stored" -ge "$running" ] || { echo "$name is $stored in the settings, but $running until the primary restarts."; exit 1; }
 done`;
 
-/** Checks on the primary what `pg_basebackup` will need: a rule in pg_hba.conf, two WAL senders, and the password. */
+/**
+ * Returns the step that checks on the primary what `pg_basebackup` will need for a new standby: a rule in pg_hba.conf,
+ * two free WAL senders, suitable settings, and the password.
+ */
 export function checkCopyStep(lab: Lab, primary: string, node: string): Step {
   const address = `'${hostOf(lab, node)}'::inet`;
-  const obstacles = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
+  const obstaclesQuery = `SELECT 'pg_hba.conf does not let ${node} replicate.' WHERE NOT EXISTS (
   SELECT FROM pg_hba_file_rules WHERE type <> 'local' AND 'replication' = ANY (database) AND auth_method <> 'reject'
   AND CASE WHEN netmask IS NULL THEN true WHEN family(netmask::inet) = 4 THEN ${address} & netmask::inet = address::inet & netmask::inet END)
 UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM pg_stat_replication
   WHERE client_addr IS DISTINCT FROM ${address} HAVING count(*) + 2 > current_setting('max_wal_senders')::int`;
-  // A rule for the standbys need not cover the primary's own address.
-  const login = `said=$(psql -Xw '${connectionTo(hostOf(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
-  const logIn = bash(primary, login);
-  const rules = {
+  // Test the password by logging in from the primary. A pg_hba.conf error is ignored, because the rule for standbys
+  // need not cover the primary's own address.
+  const loginScript = `said=$(psql -Xw '${connectionTo(hostOf(lab, primary))} replication=true' -c IDENTIFY_SYSTEM 2>&1) || [[ $said == *pg_hba.conf* ]] || { echo "$said"; exit 1; }`;
+  const checkLogin = bash(primary, loginScript);
+  const checkObstacles = {
     ...bash(primary, 'said=$(psql -XAt -v ON_ERROR_STOP=1); echo "$said"; [ -z "$said" ]'),
-    stdin: [obstacles],
+    stdin: [obstaclesQuery],
   };
   return commandsStep(
     'check',
     `Check that ${node} can copy the database`,
-    [[rules, bash(primary, checkSettingsFiles), logIn]],
+    [[checkObstacles, bash(primary, checkSettingsFiles), checkLogin]],
     {
       isCheck: true,
       explain: (output, command, timedOut) =>
@@ -63,7 +79,7 @@ UNION ALL SELECT 'max_wal_senders leaves fewer than two free connections.' FROM 
           ? null
           : {
               message: `A new ${node} could not copy the database from ${primary}: ${causeLine(output)}`,
-              fix: `Repair that on ${primary}.${command.words.includes(login) ? ' A new standby logs in as replicator, with the password that ~postgres/.pgpass has there.' : ''}`,
+              fix: `Repair that on ${primary}.${command.words.includes(loginScript) ? ' A new standby logs in as replicator, with the password that ~postgres/.pgpass has there.' : ''}`,
             },
     },
   );

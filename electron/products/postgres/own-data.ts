@@ -10,11 +10,11 @@ import { positionText } from './observe/wal-position.ts';
 import { canaryTable } from './test-client.ts';
 
 /**
- * Dumps the roles, the list of databases and their contents. The names of databases stay out of the command line, where
- * `pg_dump` would take one with `=` for a connection string. Since PostgreSQL 17.6, each dump has a random key in its
- * lines `\restrict` and `\unrestrict`.
+ * A script that dumps the roles and all databases, and prints a hash of the dump. Database names are passed in the
+ * environment, because on the command line `pg_dump` would take one with `=` for a connection string. The lines
+ * `\restrict` and `\unrestrict` are left out, because since PostgreSQL 17.6 they contain a random key.
  */
-const script = [
+const digestScript = [
   'set -o pipefail',
   `{ pg_dumpall --globals-only && psql -XAt0c 'SELECT datname FROM pg_database WHERE datallowconn ORDER BY 1' |`,
   `xargs -0 -I{} env PGDATABASE={} pg_dump --create --lock-wait-timeout=5s --exclude-table='*.${canaryTable}'; } |`,
@@ -22,60 +22,72 @@ const script = [
 ].join('\n');
 
 /**
- * A digest of everything in the server of a node, apart from the table of the test client.
+ * Returns a digest of all data in the server on a node, except the table of the test client.
  * @throws LabError 'command/*'
  */
 export const digestOf = (operator: Operator, node: string): Promise<string> =>
-  operator.run(asPostgres(node, 'bash', '-c', script));
+  operator.run(asPostgres(node, 'bash', '-c', digestScript));
 
-/** Each as `DATABASE/FILE`. Objects of users have ids from 16384. */
-const ownTables = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM pg_class c, pg_database d
+/**
+ * Lists the user's tables as `DATABASE/FILE`, the form in which `pg_waldump` names them. User objects have OIDs from
+ * 16384.
+ */
+const userTablesQuery = `SELECT d.oid || '/' || pg_relation_filenode(c.oid) FROM pg_class c, pg_database d
   WHERE datname = current_database() AND c.oid >= 16384 AND relkind = 'r' AND relname <> '${canaryTable}'`;
 
-const changedTables = String.raw`${programs}/pg_waldump --path=${walFolder} --rmgr=Heap --rmgr=Heap2 "$@" |
+const changedTablesScript = String.raw`${programs}/pg_waldump --path=${walFolder} --rmgr=Heap --rmgr=Heap2 "$@" |
 sed -nE 's,.*desc: [A-Z_]*(INSERT|UPDATE|DELETE).* rel [0-9]+/([0-9/]+).*,\2,p' | sort -u`;
 
 /**
- * Whether a running server may have changed a table of the user since it left the other one. Digests do not tell: if
- * both have added 10 to the same balance, they are equal.
+ * Whether the running server `replica` may have changed a user table since its history diverged from that of `other`.
+ * It searches the WAL, because equal digests prove nothing: both servers may have added 10 to the same balance. Returns
+ * true if in doubt.
  */
-export async function mayHaveWritten(operator: Operator, copy: Copy | null, other: ServedCopy): Promise<boolean> {
-  const fork = copy === null ? null : await findFork(operator, copy, other);
-  if (copy?.end == null || fork === null) return true;
-  const tables = await inEachDatabase(operator, copy.node, ownTables);
+export async function mayHaveWritten(operator: Operator, replica: Copy | null, other: ServedCopy): Promise<boolean> {
+  const fork = replica === null ? null : await findFork(operator, replica, other);
+  if (replica?.end == null || fork === null) return true;
+  const tables = await inEachDatabase(operator, replica.node, userTablesQuery);
   if (tables.exitCode !== 0) return true;
-  const own = new Set(tables.stdout.match(/\S+/g));
-  for (const [index, { number, begin }] of copy.history.entries()) {
-    const [from, to] = [index === fork.index ? fork.position : begin, copy.history[index + 1]?.begin ?? copy.end];
-    if (own.size === 0 || index < fork.index || to <= from) continue;
+  const userTables = new Set(tables.stdout.match(/\S+/g));
+  for (const [index, { number, begin }] of replica.history.entries()) {
+    const [from, to] = [index === fork.index ? fork.position : begin, replica.history[index + 1]?.begin ?? replica.end];
+    if (userTables.size === 0 || index < fork.index || to <= from) continue;
     const range = [`--timeline=${number}`, `--start=${positionText(from)}`, `--end=${positionText(to)}`];
     const { exitCode, stdout, stderr } = await operator.attempt(
-      asPostgres(copy.node, 'bash', '-o', 'pipefail', '-c', changedTables, 'bash', ...range),
+      asPostgres(replica.node, 'bash', '-o', 'pipefail', '-c', changedTablesScript, 'bash', ...range),
     );
-    if ((exitCode !== 0 && !endOfLog.test(stderr)) || stdout.split('\n').some((table) => own.has(table))) return true;
+    if ((exitCode !== 0 && !endOfLog.test(stderr)) || stdout.split('\n').some((table) => userTables.has(table)))
+      return true;
   }
   return false;
 }
 
-/** What ANALYZE writes: `pg_statistic`, its TOAST table, and the sizes in `pg_class`. */
-const ofAnalyze = /desc: INPLACE| rel \d+\/\d+\/(?:2619|2840) /;
+/**
+ * Matches the WAL records of ANALYZE: changes to `pg_statistic`, to its TOAST table, and to the sizes in `pg_class`.
+ */
+const analyzeRecord = /desc: INPLACE| rel \d+\/\d+\/(?:2619|2840) /;
 
-/** Whether each commit between two readings of a server was an ANALYZE, which autovacuum can run at any time. */
-export async function hasOnlyAnalyzed(operator: Operator, before: Copy | null, now: Copy | null): Promise<boolean> {
-  if (before?.end == null || now?.end == null) return false;
+/**
+ * Whether every transaction between two readings of a server's state was an ANALYZE, which autovacuum can run at any
+ * time.
+ */
+export async function hasOnlyAnalyzed(operator: Operator, before: Copy | null, after: Copy | null): Promise<boolean> {
+  if (before?.end == null || after?.end == null) return false;
   const range = [
-    `--timeline=${timelineOf(now)}`,
+    `--timeline=${timelineOf(after)}`,
     `--start=${positionText(before.end)}`,
-    `--end=${positionText(now.end)}`,
+    `--end=${positionText(after.end)}`,
   ];
-  const kinds = ['Heap', 'Heap2', 'Sequence', 'Transaction'].map((kind) => `--rmgr=${kind}`);
+  const resourceManagers = ['Heap', 'Heap2', 'Sequence', 'Transaction'].map((kind) => `--rmgr=${kind}`);
   const records = await ifReadable(
-    operator.read(asPostgres(now.node, `${programs}/pg_waldump`, `--path=${walFolder}`, ...range, ...kinds)),
+    operator.read(
+      asPostgres(after.node, `${programs}/pg_waldump`, `--path=${walFolder}`, ...range, ...resourceManagers),
+    ),
   );
-  const analyzing = new Set<string>();
+  const analyzeTransactions = new Set<string>();
   for (const [line, id = ''] of records?.matchAll(/^rmgr: .*?tx: +([1-9]\d*),.*/gm) ?? []) {
-    if (ofAnalyze.test(line)) analyzing.add(id);
-    else if (!analyzing.has(id) || !/desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line)) return false;
+    if (analyzeRecord.test(line)) analyzeTransactions.add(id);
+    else if (!analyzeTransactions.has(id) || !/desc: (?:COMMIT |ABORT |INVALIDATION|PRUNE)/.test(line)) return false;
   }
-  return analyzing.size > 0;
+  return analyzeTransactions.size > 0;
 }

@@ -10,72 +10,79 @@ import { globalQuery } from './global-query.ts';
 import type { LxdSources } from './sources.ts';
 import { readResults } from './sql-results.ts';
 
-/** Milliseconds. All events within this time cause a single question. */
-const together = 50;
+/** All events within this time are coalesced into a single poll. */
+const eventDebounceMs = 50;
 
 export interface ClusterOptions {
   readonly sources: LxdSources;
   readonly now: () => Millis;
-  /** Members whose API responds, the best one first. */
+  /** Returns the members whose API responds, the best one first. */
   readonly members: () => readonly DaemonSource[];
-  /** Members whose dqlite server has a steady leader, and that have opened the global database. */
+  /** Returns the members whose dqlite server has a stable leader, and that have opened the global database. */
   readonly steadyMembers: () => readonly DaemonSource[];
   readonly onChange: () => void;
 }
 
+/** The contents of the global database, with the statuses of the instances. */
 export interface Contents {
   readonly rows: GlobalRows;
-  /** Statuses of instances, see `readStatuses`; empty if the members did not respond in time. */
+  /** The statuses of the instances, see `readStatuses`; empty if the members did not respond in time. */
   readonly statuses: Readonly<Record<string, string>>;
 }
 
 /**
- * The members that know a leader, or all if none does. A request to a member without a leader hangs, even if the others
- * work.
+ * Returns the members that know a leader, or all if none does. A request to a member without a leader hangs, even if
+ * the others work.
  */
-function withLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
-  const led = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
-  return led.length > 0 ? led : members;
+function preferMembersWithLeader(members: readonly DaemonSource[]): readonly DaemonSource[] {
+  const membersWithLeader = members.filter(({ dqlite }) => dqlite !== null && dqlite.leader !== null);
+  return membersWithLeader.length > 0 ? membersWithLeader : members;
 }
 
-/** What one member reports for the whole cluster: the list of members, and the contents of the global database. */
+/**
+ * Polls the cluster-wide state of LXD or Incus through one member: the member list, and the contents of the global
+ * database. A lifecycle event triggers an immediate poll.
+ */
 export class ClusterSource {
   readonly members: ClusterQuery<DaemonSource, readonly ClusterMember[]>;
   readonly contents: ClusterQuery<DaemonSource, Contents>;
   #stopTimer: (() => void) | null = null;
-  #membersToo = false;
+  #shouldPollMembers = false;
 
   constructor({ sources, now, members, steadyMembers, onChange }: ClusterOptions) {
-    const query = (node: DaemonSource, question: Question) => askDaemon(node.sockets, sources.socket, question);
+    const query = (node: DaemonSource, request: Question) => askDaemon(node.sockets, sources.socket, request);
     this.members = new ClusterQuery({
       now,
       onChange,
-      nodes: () => withLeader(members()),
+      nodes: () => preferMembersWithLeader(members()),
       source: `GET /1.0/cluster/members`,
       pace: { every: 1000, calm: 4000, answer: 2000, retry: 1000 },
-      ask: async (node, timeout) =>
-        readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeout })),
+      ask: async (node, timeoutMs) =>
+        readClusterMembers(await query(node, { path: '/1.0/cluster/members?recursion=1', timeout: timeoutMs })),
     });
-    // Only asked where dqlite is steady. While LXD changes its dqlite server (bootstrap, join), an SQL query can block
-    // the daemon forever: `DialFunc` holds `Gateway.lock` and waits for the daemon's own handler, the handler waits for
-    // that lock behind `Gateway.init`, and `Gateway.init` waits for `DialFunc` (lxd/cluster/gateway.go of 5.0). This
-    // happened in 3 of about 60 bootstraps on a busy machine.
+    // The global database is only queried on members whose dqlite server is stable. While LXD reconfigures that server
+    // (bootstrap, join), an SQL query can deadlock the daemon: `DialFunc` holds `Gateway.lock` and waits for the
+    // daemon's own handler, the handler waits for that lock behind `Gateway.init`, and `Gateway.init` waits for
+    // `DialFunc` (lxd/cluster/gateway.go of 5.0). This happened in 3 of about 60 bootstraps on a busy machine.
     this.contents = new ClusterQuery({
       now,
       onChange,
       nodes: steadyMembers,
       source: `${sources.admin} sql global`,
       pace: { every: 2000, calm: 6000, answer: 3000, retry: 2000 },
-      ask: async (node, timeout) => {
-        const answer = await query(node, { path: '/internal/sql', body: globalQuery, timeout });
-        const rows = globalRows(readResults(answer));
-        return { rows, statuses: rows.instances.length === 0 ? {} : await statusesFrom(node, timeout) };
+      ask: async (node, timeoutMs) => {
+        const response = await query(node, { path: '/internal/sql', body: globalQuery, timeout: timeoutMs });
+        const rows = globalRows(readResults(response));
+        return { rows, statuses: rows.instances.length === 0 ? {} : await fetchStatuses(node, timeoutMs) };
       },
     });
-    // The member asks all others, and one that hangs delays the response.
-    const statusesFrom = async (node: DaemonSource, timeout: number): Promise<Contents['statuses']> => {
+    // For this request, the member queries all others, so one that hangs can make it time out. The statuses are then
+    // left empty.
+    const fetchStatuses = async (node: DaemonSource, timeoutMs: number): Promise<Contents['statuses']> => {
       try {
-        return readStatuses(await query(node, { path: '/1.0/instances?recursion=1&all-projects=true', timeout }));
+        return readStatuses(
+          await query(node, { path: '/1.0/instances?recursion=1&all-projects=true', timeout: timeoutMs }),
+        );
       } catch (error) {
         if (!(error instanceof LabError)) throw error;
         return {};
@@ -83,17 +90,20 @@ export class ClusterSource {
     };
   }
 
-  /** @param action of a lifecycle event; null if some may have been missed */
+  /**
+   * Schedules a poll after a lifecycle event.
+   * @param action the event's action, or null if events may have been missed
+   */
   event(action: string | null): void {
-    // Profiles are not shown, and a drill creates five a second.
+    // Ignore profiles: Quorate does not show them, and a drill creates five per second.
     if (action?.startsWith('profile-') === true) return;
-    this.#membersToo ||= action === null || action.startsWith('cluster-');
-    // Events often come together, and each of them from every member: the join of a seventh member would be seven
-    // reasons to ask.
-    this.#stopTimer ??= nodeTimers.after(together, () => {
+    this.#shouldPollMembers ||= action === null || action.startsWith('cluster-');
+    // Debounce, because events come in bursts and every member relays each one: the join of a seventh member would
+    // cause seven polls.
+    this.#stopTimer ??= nodeTimers.after(eventDebounceMs, () => {
       this.#stopTimer = null;
-      if (this.#membersToo) this.members.now();
-      this.#membersToo = false;
+      if (this.#shouldPollMembers) this.members.now();
+      this.#shouldPollMembers = false;
       this.contents.now();
     });
   }

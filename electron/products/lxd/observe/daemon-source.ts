@@ -18,73 +18,81 @@ import type { LxdSources } from './sources.ts';
 import { ifReadable } from '../../../core/recipes/losses.ts';
 
 /**
- * Milliseconds.
- * - `ask`: between two questions.
- * - `askSteady`: the same while it serves requests and its dqlite server follows a leader. That server is asked far
- *   more often.
- * - `askAlone`: the same without a dqlite server, which would notice earlier that the daemon hangs. With `answerAlone`
- *   this is less than 2 s.
- * - `node`: until the node itself responds. A busy engine must not look like a daemon that hangs.
- * - `first`: for the daemon's first response after that. A single look at the lab has to outlast it.
- * - `answer`, `answerAlone`: for every other response.
+ * The intervals and timeouts for polling a daemon.
+ * - `interval`: between two polls.
+ * - `steadyInterval`: the interval while the daemon serves requests and its dqlite server follows a leader. That server
+ *   is polled far more often.
+ * - `standaloneInterval`: the interval without a dqlite server, whose polls would detect a hang earlier. Together with
+ *   `standaloneResponse` it is less than 2 s.
+ * - `nodeResponse`: for the first response of the node itself, so that a busy engine is not mistaken for a daemon that
+ *   hangs.
+ * - `firstResponse`: for the daemon's first response after that. A one-off observation of the lab has to wait longer
+ *   than this.
+ * - `response`, `standaloneResponse`: for every other response.
+ * - `file`, `command`: for reading a file and for running a command.
  */
-const pace = {
-  ask: 1000,
-  askSteady: 2500,
-  askAlone: 500,
-  node: 10_000,
-  first: 4000,
-  answer: 2000,
-  answerAlone: 1400,
+const timingMs = {
+  interval: 1000,
+  steadyInterval: 2500,
+  standaloneInterval: 500,
+  nodeResponse: 10_000,
+  firstResponse: 4000,
+  response: 2000,
+  standaloneResponse: 1400,
   file: 1000,
   command: 5000,
 };
-/** Milliseconds after the start of a node in which its daemon may not listen yet. */
-const starting = 5000;
+/** The time after the start of a node during which its daemon may not listen yet. */
+const startupGraceMs = 5000;
 
 /**
- * While a daemon does not tell its version, every so many questions include that one, which then takes its whole time
- * limit.
+ * While a daemon does not report its version, only one in this many polls requests it, because that request then runs
+ * into its timeout.
  */
-const versionPace = 20;
-const withVersion = v.object({ environment: v.object({ server_version: v.string() }) });
+const pollsPerVersionRequest = 20;
+const serverInfoSchema = v.object({ environment: v.object({ server_version: v.string() }) });
 
 export interface DaemonOptions extends SourceOptions {
   readonly engine: NodeAccess;
   readonly sources: LxdSources;
-  /** Engine id of the node. */
+  /** The engine's ID of the node. */
   readonly nodeId: string;
-  /** When the node started; null if the engine does not say. */
+  /** When the node started, or null if the engine does not report it. */
   readonly since: Millis | null;
-  /** Addresses of the node, to find its own row in the list of servers. */
+  /** The node's addresses, which identify its own entry in the list of Raft servers. */
   readonly addresses: readonly string[];
-  /** A lifecycle event, or null if some may have been missed. */
+  /** Called with the action of each lifecycle event, or with null if events may have been missed. */
   readonly onEvent: (action: string | null) => void;
 }
 
 /**
- * The daemon of one node, and what it reports without quorum: whether it responds, the servers in its local copy, and
- * the status, term and vote of its dqlite server. It is asked at intervals, and immediately when a connection ends. If
- * it does not respond, its file is read once.
+ * Polls the LXD or Incus daemon of one node for everything that it reports without quorum: whether it responds, the
+ * Raft servers in its local database, and the status, term and vote of its dqlite server. It polls at intervals, and
+ * immediately when a connection closes. If the daemon does not respond, its local database is read once from the file.
  */
 export class DaemonSource extends PolledSource {
-  /** As the daemon reports it once it serves requests. A node only gets another one with another container. */
+  /**
+   * The daemon's version, known once it serves requests. It is not read again, because it only changes with a new
+   * container.
+   */
   version: string | null = null;
   readonly #dqlite: DqliteSource;
   readonly #events: LifecycleEvents;
   #absent = false;
-  #versionAsks = 0;
-  /** The file of a daemon that does not respond was read. */
-  #hasRead = false;
-  /** Stays true until the daemon ends. */
+  #versionAttempts = 0;
+  /** Whether the local database has been read from its file since the daemon stopped responding. */
+  #hasReadFile = false;
+  /** Whether the daemon has reported that it is ready. It is only reset when the daemon stops responding. */
   #isReady = false;
   #servedAt: Millis | null = null;
-  /** Its log says so. Stays true until the daemon ends. */
+  /**
+   * Whether the daemon's log says that it waits for the upgrade of other members. It stays true until the daemon exits.
+   */
   #waitsForUpgrade = false;
-  /** Null until read. */
+  /** The contents of the local database, or null until they are read. */
   #local: LocalFacts | null = null;
   #metadata: RaftMetadata | null = null;
-  /** The status of its dqlite server, once the matching metadata was read. */
+  /** The status of the dqlite server. It is only updated once the matching Raft metadata has been read. */
   #dqliteStatus: DqliteStatus | null = null;
 
   constructor(private readonly options: DaemonOptions) {
@@ -93,7 +101,8 @@ export class DaemonSource extends PolledSource {
     const onTrouble = () => void this.poll();
     this.#dqlite = new DqliteSource({ sockets, sources, now, onChange: () => void this.#dqliteChanged(), onTrouble });
     const onPushed = (action: string | null) => {
-      // A server that just became a member sends an event. Until the next poll it would look like none.
+      // A server that has just become a member sends an event. Poll at once, or it would look unclustered until the
+      // next poll.
       if (this.self === null) void this.poll();
       onEvent(action);
     };
@@ -101,30 +110,37 @@ export class DaemonSource extends PolledSource {
     void this.poll();
   }
 
-  /** Nobody listens on its socket. */
+  /** Whether nothing listens on the daemon's socket. */
   get absent(): boolean {
     return this.#absent;
   }
 
-  /** Its API responds. While the daemon starts, or waits for the upgrade of other members, only its databases do. */
+  /**
+   * Whether the daemon serves API requests. While it starts, or waits for the upgrade of other members, only its
+   * databases respond.
+   */
   get serves(): boolean {
     return this.answers && this.#isReady;
   }
 
   /**
-   * It can be asked for the global database, also while it waits for an upgrade. A daemon that has not opened that yet
-   * logs a stack trace for each query (`internalSQLPost` of Incus 6.0).
+   * Whether the global database can be queried through this daemon, which is possible even while it waits for an
+   * upgrade. A daemon that has not opened the database yet logs a stack trace for each query (`internalSQLPost` of
+   * Incus 6.0).
    */
   get hasGlobalDatabase(): boolean {
     return this.dqlite?.steady === true && (this.serves || this.#waitsForUpgrade);
   }
 
-  /** When its API last responded; null if it never did. */
+  /** When the daemon last served API requests, or null if it never did. */
   get servedAt(): Millis | null {
     return this.#servedAt;
   }
 
-  /** Its dqlite server responds. It is asked more often than the API, so this notices a daemon that hangs first. */
+  /**
+   * Whether the daemon and its dqlite server respond. The server is polled more often than the API, so this detects a
+   * hang first.
+   */
   get databaseAnswers(): boolean {
     return this.answers && !this.#dqlite.isLate;
   }
@@ -137,27 +153,27 @@ export class DaemonSource extends PolledSource {
     return this.#local?.address ?? null;
   }
 
-  /** See {@link LocalFacts}. */
+  /** The setting `core.https_address`, or null if it is unknown or not set. */
   get clientAddress(): string | null {
     return this.#local?.clientAddress ?? null;
   }
 
-  /** Fingerprints of the members' certificates that it trusts; null while unknown. */
+  /** The fingerprints of the member certificates that the daemon trusts, or null while unknown. */
   get trusts(): readonly string[] | null {
     return this.answers ? (this.#local?.trusts ?? null) : null;
   }
 
   /**
-   * Servers of the database according to the node: those of its dqlite server, or else of its local copy. Empty if the
-   * node is not clustered, null while unknown. The dqlite server of a spare gets no log and does not know itself, but
-   * LXD's heartbeats update the local copy.
+   * The Raft servers according to this node: those of its dqlite server, or else those in its local database. Empty if
+   * the node is not clustered, null while unknown. The dqlite server of a spare receives no log and does not list
+   * itself, but LXD's heartbeats update the local database.
    */
   get raft(): readonly RaftNode[] | null {
     const servers = this.#dqlite.status?.servers;
-    return servers?.some(({ address }) => this.#isOwn(address)) === true ? servers : (this.#local?.raft ?? null);
+    return servers?.some(({ address }) => this.#isOwnAddress(address)) === true ? servers : (this.#local?.raft ?? null);
   }
 
-  /** What its dqlite server reports now; null while it does not respond. */
+  /** The current status of the node's dqlite server, or null while it does not respond. */
   get dqlite(): DqliteStatus | null {
     return this.answers ? this.#dqliteStatus : null;
   }
@@ -166,9 +182,9 @@ export class DaemonSource extends PolledSource {
     return this.#metadata;
   }
 
-  /** Its own row in the list of servers; null if there is none. */
+  /** The node's own entry in the list of Raft servers, or null if there is none. */
   get self(): RaftNode | null {
-    return this.raft?.find(({ address }) => this.#isOwn(address)) ?? null;
+    return this.raft?.find(({ address }) => this.#isOwnAddress(address)) ?? null;
   }
 
   get sockets(): NodeSockets {
@@ -192,49 +208,58 @@ export class DaemonSource extends PolledSource {
 
   protected async ask(): Promise<void> {
     const { sockets, sources, now } = this.options;
-    if (this.asking) await this.#readMetadata(pace.node);
+    if (this.asking) await this.#readMetadata(timingMs.nodeResponse);
     try {
-      const timeout = this.asking ? pace.first : this.self === null ? pace.answerAlone : pace.answer;
-      const answer = await askDaemon(sockets, sources.socket, { path: '/internal/sql', body: localQuestion, timeout });
-      this.#local = readLocalFacts(answer);
-      const isReady = this.#isReady || (await this.#asksReady());
-      if (isReady) this.version ??= await this.#askVersion();
-      // Only now, so that no view has a daemon that serves and has never served.
+      const timeoutMs = this.asking
+        ? timingMs.firstResponse
+        : this.self === null
+          ? timingMs.standaloneResponse
+          : timingMs.response;
+      const response = await askDaemon(sockets, sources.socket, {
+        path: '/internal/sql',
+        body: localQuestion,
+        timeout: timeoutMs,
+      });
+      this.#local = readLocalFacts(response);
+      const isReady = this.#isReady || (await this.#queryReady());
+      if (isReady) this.version ??= await this.#queryVersion();
+      // Set this only after the last request, so that no view sees a daemon that serves requests while `servedAt` is
+      // null.
       this.#isReady ||= isReady;
       if (!this.#isReady && this.self !== null)
         this.#waitsForUpgrade ||= waitsForUpgrade((await lastLines(sockets, this.node, sources.log)) ?? [], now());
-      this.#present();
+      this.#markResponsive();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // A refusal is a response, too, e.g. while the daemon starts.
-      if (error.code === 'source/unreadable') this.#present();
-      else await this.#missing(error);
+      // An error response, e.g. while the daemon starts, also shows that the daemon is alive.
+      if (error.code === 'source/unreadable') this.#markResponsive();
+      else await this.#markUnresponsive(error);
     }
     await this.#readMetadata();
   }
 
   protected asked(): void {
-    this.#follow();
+    this.#updateSubscriptions();
     this.#report();
   }
 
   protected pause(): number {
-    if (this.self === null) return pace.askAlone;
-    return this.serves && this.dqlite?.steady === true ? pace.askSteady : pace.ask;
+    if (this.self === null) return timingMs.standaloneInterval;
+    return this.serves && this.dqlite?.steady === true ? timingMs.steadyInterval : timingMs.interval;
   }
 
-  #present(): void {
+  #markResponsive(): void {
     this.heard();
     if (this.#isReady) this.#servedAt = this.lastAnswerAt;
     this.#absent = false;
-    this.#hasRead = false;
+    this.#hasReadFile = false;
   }
 
-  /** The daemon refuses this until it serves requests. */
-  async #asksReady(): Promise<boolean> {
+  /** Whether the daemon is ready. It rejects `/internal/ready` until it serves requests. */
+  async #queryReady(): Promise<boolean> {
     const { sockets, sources } = this.options;
     try {
-      await askDaemon(sockets, sources.socket, { path: '/internal/ready', timeout: pace.answer });
+      await askDaemon(sockets, sources.socket, { path: '/internal/ready', timeout: timingMs.response });
       return true;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -242,67 +267,83 @@ export class DaemonSource extends PolledSource {
     }
   }
 
-  /** Null if it does not say, e.g. because it has no quorum. */
-  async #askVersion(): Promise<string | null> {
+  /**
+   * Returns the daemon's version, or null if this poll skips the request or the daemon does not respond, e.g. without
+   * quorum.
+   */
+  async #queryVersion(): Promise<string | null> {
     const { sockets, sources } = this.options;
-    if (this.#versionAsks++ % versionPace !== 0) return null;
-    const server = await ifReadable(askDaemon(sockets, sources.socket, { path: '/1.0', timeout: pace.file }));
-    return v.is(withVersion, server) ? server.environment.server_version : null;
+    if (this.#versionAttempts++ % pollsPerVersionRequest !== 0) return null;
+    const server = await ifReadable(askDaemon(sockets, sources.socket, { path: '/1.0', timeout: timingMs.file }));
+    return v.is(serverInfoSchema, server) ? server.environment.server_version : null;
   }
 
-  async #missing(error: LabError): Promise<void> {
+  async #markUnresponsive(error: LabError): Promise<void> {
     this.silent();
     const absent = error.reason === 'no-listener';
-    // The file may have been edited before a start in which the daemon hangs.
-    this.#hasRead &&= absent === this.#absent;
+    // Read the file again when the daemon changes between stopped and hanging, because it may have been edited before a
+    // start.
+    this.#hasReadFile &&= absent === this.#absent;
     this.#absent = absent;
     this.#isReady = false;
     this.#waitsForUpgrade &&= !absent;
     this.#report();
     const { engine, nodeId, sources, since, now } = this.options;
-    if (this.#hasRead || !this.open || now() - (since ?? 0) < starting) return;
-    this.#hasRead = true;
-    // The file of its database contains the servers that it knew. It is binary, so this takes a command.
+    if (this.#hasReadFile || !this.open || now() - (since ?? 0) < startupGraceMs) return;
+    this.#hasReadFile = true;
+    // The local database contains the Raft servers that the daemon knew. It is an SQLite file, so reading it takes a
+    // command.
     try {
       const { exitCode, stdout } = await engine.exec(nodeId, localCommand(sources.localDatabase), {
-        timeout: pace.command,
+        timeout: timingMs.command,
       });
       if (exitCode === 0) this.#local = readLocalLines(stdout);
-    } catch (failed) {
-      if (!(failed instanceof LabError)) throw failed;
+    } catch (execError) {
+      if (!(execError instanceof LabError)) throw execError;
     }
   }
 
-  async #readMetadata(timeout: number = pace.file): Promise<void> {
+  async #readMetadata(timeoutMs: number = timingMs.file): Promise<void> {
     const { sockets, sources } = this.options;
-    // Without the files, the last known values stay.
+    // If the files cannot be read, keep the last known values.
     const read = (name: string) =>
-      readFile(sockets, `file:${sources.globalDatabase}/${name}`, timeout).catch(() => null);
+      readFile(sockets, `file:${sources.globalDatabase}/${name}`, timeoutMs).catch(() => null);
     const metadata = readRaftMetadata(await Promise.all(['metadata1', 'metadata2'].map(read)));
     if (metadata !== null) this.#metadata = metadata;
   }
 
-  #follow(): void {
-    const own = this.answers ? (this.#local?.raft.find(({ address }) => this.#isOwn(address)) ?? null) : null;
-    if (own === null) this.#dqliteStatus = null;
-    this.#dqlite.follow(own === null ? null : this.#reachable(own.address));
+  /** Starts or stops the dqlite connection and the event stream, according to the daemon's state. */
+  #updateSubscriptions(): void {
+    const ownServer = this.answers
+      ? (this.#local?.raft.find(({ address }) => this.#isOwnAddress(address)) ?? null)
+      : null;
+    if (ownServer === null) this.#dqliteStatus = null;
+    this.#dqlite.follow(ownServer === null ? null : this.#toIpAddress(ownServer.address));
     this.#events.follow(this.serves);
   }
 
-  /** The node itself knows its address, which may have changed since the node was created (`cluster edit`). */
-  #isOwn(address: string): boolean {
-    const own = this.address === null ? this.options.addresses : [withoutPort(this.address)];
-    return own.includes(withoutPort(address));
+  /**
+   * Whether this Raft address is the node's own. The address that the node reports takes precedence, because it may
+   * have changed since the node was created (`cluster edit`).
+   */
+  #isOwnAddress(address: string): boolean {
+    const ownHosts = this.address === null ? this.options.addresses : [withoutPort(this.address)];
+    return ownHosts.includes(withoutPort(address));
   }
 
-  /** Members may use host names as addresses, but a connection to the own dqlite server needs an IP address. */
-  #reachable(address: string): string {
-    const [own] = this.options.addresses;
+  /**
+   * Replaces a host name in the node's Raft address by its IP address, which the connection to the dqlite server needs.
+   */
+  #toIpAddress(address: string): string {
+    const [nodeIp] = this.options.addresses;
     const isNumeric = /^[0-9.]+:\d+$/.test(address);
-    return isNumeric || own === undefined ? address : `${own}${address.slice(address.lastIndexOf(':'))}`;
+    return isNumeric || nodeIp === undefined ? address : `${nodeIp}${address.slice(address.lastIndexOf(':'))}`;
   }
 
-  /** A new leader often has a new term, so both are reported together. The loss of a status is reported immediately. */
+  /**
+   * Handles a new status of the dqlite server. A new leader often comes with a new term, so the metadata is read first
+   * and both are reported together. The loss of the status is reported immediately.
+   */
   async #dqliteChanged(): Promise<void> {
     if (this.#dqlite.status === null) this.#dqliteStatus = null;
     else if (this.open) await this.#readMetadata();

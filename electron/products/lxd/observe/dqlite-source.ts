@@ -10,24 +10,25 @@ import type { LxdSources } from './sources.ts';
 import { unverified } from '../../../lib/unverified.ts';
 
 /**
- * Milliseconds.
- * - `leader`, `servers`: between two questions about the leader and about the servers.
- * - `first`: for the first response. A busy machine may need that long, and a single look at the lab has to outlast it.
- * - `late`: after this time without a response, the server counts as not responding. With `leader` and `grace` this is
- *   less than 2 s.
- * - `grace`: if this process was busy itself, the response may have arrived and not been read yet.
+ * The intervals and timeouts for polling a dqlite server.
+ * - `leader`, `servers`: the intervals between two requests for the leader and for the list of servers.
+ * - `first`: the timeout for the first response. A busy machine may need that long, and a one-off observation of the
+ *   lab has to wait longer.
+ * - `late`: after this time without a response, the server counts as unresponsive. Together with `leader` and `grace`
+ *   it is less than 2 s.
+ * - `grace`: an extra wait, because if this process was busy, the response may have arrived without being read.
  * - `broken`: after this time without a response, the connection is closed.
- * - `retry`: until the next attempt to connect.
+ * - `retry`: the delay before reconnecting.
  */
-const pace = { leader: 250, servers: 1000, first: 4000, late: 1400, grace: 50, broken: 5000, retry: 1000 };
+const timingMs = { leader: 250, servers: 1000, first: 4000, late: 1400, grace: 50, broken: 5000, retry: 1000 };
 
 /** What the dqlite server of a node reports. */
 export interface DqliteStatus {
-  /** Raft address of the leader it follows, or its own. Null if it knows no leader. */
+  /** The Raft address of the leader that it follows, or its own if it leads. Null if it knows no leader. */
   readonly leader: string | null;
-  /** It reported the same leader twice in a row, so the daemon has finished its start. */
+  /** Whether it reported the same leader twice in a row, which shows that the daemon has finished starting. */
   readonly steady: boolean;
-  /** Its own Raft configuration. Null until it was received. */
+  /** The server's own Raft configuration, or null until it has been received. */
   readonly servers: readonly RaftNode[] | null;
 }
 
@@ -35,18 +36,18 @@ export interface DqliteOptions {
   readonly sockets: NodeSockets;
   readonly sources: LxdSources;
   readonly now: () => Millis;
-  /** The status changed, or the server started or stopped responding. */
+  /** Called when the status changes, or the server starts or stops responding. */
   readonly onChange: () => void;
-  /** The connection ended or a response is late, so the daemon may have stopped. */
+  /** Called when the connection closes or a response is late, which may mean that the daemon has stopped. */
   readonly onTrouble: () => void;
 }
 
 /**
- * Asks the dqlite server of a node for its leader and its servers. This works without quorum. Members ask each other
- * with `POST /internal/database`, `Upgrade: dqlite` and their server certificate (lxd/cluster/gateway.go of LXD 5.0).
- * This class does the same from within the node, with the node's own address. There is no simpler way: dqlite's unix
- * socket only accepts connections from its own process (src/server.c of dqlite), and LXD's `GET /internal/database`
- * waits for a leader.
+ * Polls the dqlite server of a node for its leader and its Raft configuration, which works without quorum. Members
+ * connect to each other with `POST /internal/database`, `Upgrade: dqlite` and their server certificate
+ * (lxd/cluster/gateway.go of LXD 5.0). This class does the same from within the node, to the node's own address. There
+ * is no simpler method: dqlite's unix socket only accepts connections from its own process (src/server.c of dqlite),
+ * and LXD's `GET /internal/database` waits for a leader.
  */
 export class DqliteSource {
   #status: DqliteStatus | null = null;
@@ -54,99 +55,102 @@ export class DqliteSource {
   #socket: Duplex | null = null;
   #hasTried = false;
   #isLate = false;
-  #serversAt: Millis = 0;
+  #serversRequestedAt: Millis = 0;
   /**
-   * The last list of servers, until the response about the leader follows. Reported alone, it would mean that there is
-   * no leader.
+   * The latest list of servers, held back until the response about the leader follows. A status with the list alone
+   * would mean that there is no leader.
    */
   #servers: readonly RaftNode[] | null = null;
-  /** Number of the current attempt. Results of earlier ones are ignored. */
+  /** The number of the current connection attempt. The results of earlier ones are ignored. */
   #attempt = 0;
   #stopTimer: () => void = () => {};
 
   constructor(private readonly options: DqliteOptions) {}
 
-  /** Null while it does not respond. */
+  /** The server's status, or null while it does not respond. */
   get status(): DqliteStatus | null {
     return this.#status;
   }
 
-  /** It has responded before, and now a response is late. */
+  /** Whether the server has responded before and its current response is overdue. */
   get isLate(): boolean {
     return this.#isLate;
   }
 
-  /** True once it has responded, or failed to. */
+  /** True once the server has responded or failed to respond, or if there is none to poll. */
   get settled(): boolean {
     return this.#hasTried || this.#address === null;
   }
 
-  /** @param address own Raft address, e.g. `172.28.31.12:8443`; null to stop */
+  /**
+   * Starts or stops polling.
+   * @param address the node's own Raft address, e.g. `172.28.31.12:8443`, or null to stop
+   */
   follow(address: string | null): void {
     if (address === this.#address) return;
     this.#address = address;
     this.#hasTried = false;
     this.#isLate = false;
-    this.#end();
+    this.#disconnect();
     if (address !== null) void this.#open(address);
   }
 
-  async #open(address: string, login: 'server' | 'cluster' = 'server'): Promise<void> {
+  async #open(address: string, credential: 'server' | 'cluster' = 'server'): Promise<void> {
     const { sockets, sources } = this.options;
     const attempt = ++this.#attempt;
     const read = (path: string) => buffer(sockets.stream(`file:${path}`));
     this.#awaitResponse();
     try {
       const paths =
-        login === 'server' ? [sources.certificate, sources.key] : [sources.clusterCertificate, sources.clusterKey];
+        credential === 'server' ? [sources.certificate, sources.key] : [sources.clusterCertificate, sources.clusterKey];
       const [cert, key] = await Promise.all(paths.map(read));
       if (attempt !== this.#attempt) return;
-      // The node connects to itself, so there is nobody else to mistake it for. Its certificate contains no address.
-      const carrier = sockets.stream(`tcp:${address}`);
-      const socket = connect({ socket: carrier, cert, key, ...unverified });
+      // The server's certificate is not verified: it contains no address, and the node only connects to itself.
+      const tcpStream = sockets.stream(`tcp:${address}`);
+      const socket = connect({ socket: tcpStream, cert, key, ...unverified });
       this.#socket = socket;
-      socket.on('close', () => carrier.destroy());
-      socket.on('error', () => this.#closed(socket));
-      socket.on('close', () => this.#closed(socket));
+      socket.on('close', () => tcpStream.destroy());
+      socket.on('error', () => this.#handleClose(socket));
+      socket.on('close', () => this.#handleClose(socket));
       const reader = new DqliteReader();
-      let head: string | null = '';
+      let httpHeader: string | null = '';
       socket.on('data', (bytes: Buffer) => {
         if (this.#socket !== socket) return;
-        if (head === null) {
+        if (httpHeader === null) {
           this.#read(reader, bytes);
           return;
         }
-        head += bytes.toString('latin1');
-        if (!head.includes('\r\n\r\n')) return;
-        // LXD 5.0 still accepts the cluster's certificate then, and a cluster that has restarted with an empty trust
-        // store works.
-        if (head.startsWith('HTTP/1.1 403 ') && login === 'server') {
-          this.#end();
+        httpHeader += bytes.toString('latin1');
+        if (!httpHeader.includes('\r\n\r\n')) return;
+        // If the server certificate is refused, retry with the cluster certificate. LXD 5.0 accepts it after a restart
+        // with an empty trust store, and such a cluster works.
+        if (httpHeader.startsWith('HTTP/1.1 403 ') && credential === 'server') {
+          this.#disconnect();
           void this.#open(address, 'cluster');
           return;
         }
-        if (!head.startsWith('HTTP/1.1 101 ')) {
-          this.#closed(socket);
+        if (!httpHeader.startsWith('HTTP/1.1 101 ')) {
+          this.#handleClose(socket);
           return;
         }
-        head = null;
+        httpHeader = null;
         socket.write(handshake);
-        this.#ask();
+        this.#sendRequests();
       });
       socket.write(
         'POST /internal/database HTTP/1.1\r\nHost: unix\r\nUpgrade: dqlite\r\nX-Dqlite-Version: 1\r\nContent-Length: 0\r\n\r\n',
       );
     } catch {
-      // No certificate yet, or no node: it tries again later.
-      if (attempt === this.#attempt) this.#broke();
+      // The certificate does not exist yet, or the node is gone. Try again later.
+      if (attempt === this.#attempt) this.#reconnectLater();
     }
   }
 
-  #ask(): void {
+  #sendRequests(): void {
     const { now } = this.options;
-    const servers = now() - this.#serversAt >= pace.servers;
-    if (servers) this.#serversAt = now();
-    this.#socket?.write(servers ? Buffer.concat([serversQuestion, leaderQuestion]) : leaderQuestion);
+    const areServersDue = now() - this.#serversRequestedAt >= timingMs.servers;
+    if (areServersDue) this.#serversRequestedAt = now();
+    this.#socket?.write(areServersDue ? Buffer.concat([serversQuestion, leaderQuestion]) : leaderQuestion);
     this.#awaitResponse();
   }
 
@@ -155,41 +159,44 @@ export class DqliteSource {
     const { timeoutFactor } = this.options.sockets;
     this.#stopTimer = this.#hasTried
       ? nodeTimers.after(
-          pace.late * timeoutFactor,
-          () => (this.#stopTimer = nodeTimers.after(pace.grace, () => this.#late())),
+          timingMs.late * timeoutFactor,
+          () => (this.#stopTimer = nodeTimers.after(timingMs.grace, () => this.#handleLateResponse())),
         )
-      : nodeTimers.after(pace.first * timeoutFactor, () => this.#broke());
+      : nodeTimers.after(timingMs.first * timeoutFactor, () => this.#reconnectLater());
   }
 
-  /** Keeps the connection for a while: a busy server still responds, and a new connection would be more work for it. */
-  #late(): void {
-    this.#stopTimer = nodeTimers.after(pace.broken - pace.late, () => this.#broke());
-    const responded = this.#status !== null;
-    this.#isLate ||= responded;
+  /**
+   * Reports the server as unresponsive, but keeps the connection for a while: a busy server may still respond, and a
+   * new connection would add to its load.
+   */
+  #handleLateResponse(): void {
+    this.#stopTimer = nodeTimers.after(timingMs.broken - timingMs.late, () => this.#reconnectLater());
+    const wasResponding = this.#status !== null;
+    this.#isLate ||= wasResponding;
     this.#report(null);
-    if (responded) this.options.onTrouble();
+    if (wasResponding) this.options.onTrouble();
   }
 
   #read(reader: DqliteReader, bytes: Uint8Array): void {
-    let answers: readonly DqliteAnswer[];
+    let responses: readonly DqliteAnswer[];
     try {
-      answers = reader.read(bytes);
+      responses = reader.read(bytes);
     } catch {
-      this.#broke();
+      this.#reconnectLater();
       return;
     }
-    for (const answer of answers) {
-      if (answer.kind === 'failure') return this.#broke();
-      if (answer.kind === 'servers') this.#servers = answer.servers;
+    for (const response of responses) {
+      if (response.kind === 'failure') return this.#reconnectLater();
+      if (response.kind === 'servers') this.#servers = response.servers;
       else {
         this.#isLate = false;
-        // The servers often change together with the leader.
-        if (this.#status?.leader !== answer.leader) this.#serversAt = 0;
-        const steady = answer.leader !== null && answer.leader === this.#status?.leader;
-        this.#report({ leader: answer.leader, steady, servers: this.#servers ?? this.#status?.servers ?? null });
+        // Request the servers with the next poll, because they often change together with the leader.
+        if (this.#status?.leader !== response.leader) this.#serversRequestedAt = 0;
+        const steady = response.leader !== null && response.leader === this.#status?.leader;
+        this.#report({ leader: response.leader, steady, servers: this.#servers ?? this.#status?.servers ?? null });
         this.#servers = null;
         this.#stopTimer();
-        this.#stopTimer = nodeTimers.after(untilBeat(pace.leader), () => this.#ask());
+        this.#stopTimer = nodeTimers.after(untilBeat(timingMs.leader), () => this.#sendRequests());
       }
     }
   }
@@ -201,24 +208,24 @@ export class DqliteSource {
     if (hasChanged) this.options.onChange();
   }
 
-  /** A server that closes the connection does not hang. */
-  #closed(socket: Duplex): void {
+  /** Handles a closed connection. A server that closes it is not hanging, so it does not count as late. */
+  #handleClose(socket: Duplex): void {
     if (socket !== this.#socket) return;
     this.#isLate = false;
-    this.#broke();
+    this.#reconnectLater();
   }
 
-  #broke(): void {
-    const responded = this.#status !== null;
-    this.#end();
+  #reconnectLater(): void {
+    const wasResponding = this.#status !== null;
+    this.#disconnect();
     this.#report(null);
     const address = this.#address;
     if (address === null) return;
-    this.#stopTimer = nodeTimers.after(pace.retry, () => void this.#open(address));
-    if (responded) this.options.onTrouble();
+    this.#stopTimer = nodeTimers.after(timingMs.retry, () => void this.#open(address));
+    if (wasResponding) this.options.onTrouble();
   }
 
-  #end(): void {
+  #disconnect(): void {
     this.#stopTimer();
     this.#attempt++;
     this.#servers = null;

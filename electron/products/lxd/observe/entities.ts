@@ -8,104 +8,105 @@ import { textOf, type Row } from './sql-results.ts';
 export type GlobalRows = Readonly<Record<GlobalTable, readonly Row[]>>;
 
 /**
- * LXD's words for the numbers in its tables (lxd/db of LXD 5.0: storage_pools.go, networks.go, instances.go,
+ * LXD's names for the numeric codes in its tables (lxd/db of LXD 5.0: storage_pools.go, networks.go, instances.go,
  * storage_volumes.go).
  */
-const words = {
+const codeNames = {
   state: ['Pending', 'Created', 'Errored'],
   instance: ['container', 'virtual-machine'],
   network: ['bridge', 'macvlan', 'sriov', 'ovn', 'physical'],
   content: ['filesystem', 'block', 'iso'],
 } as const;
 
-/** Assigns the results, which are in the order of the statements, to their tables. */
+/** Assigns the query results, which are in the order of the statements, to their tables. */
 export function globalRows(results: readonly (readonly Row[])[]): GlobalRows {
   return Object.fromEntries(globalTables.map((table, at) => [table, results[at] ?? []])) as GlobalRows;
 }
 
 /**
- * Instances, pools, networks, images and volumes, by kind and name.
- * @param statuses of instances by {@link instanceKey}, e.g. `Running`. No table has them.
- * @param client the users' command, e.g. `lxc`
+ * Builds the views of the instances, pools, networks, images and volumes in LXD's global database, sorted by kind and
+ * name.
+ * @param statuses the statuses of instances by {@link getProjectKey}, e.g. `Running`, which no table has
+ * @param client the client command, e.g. `lxc`
  */
 export function readEntities(
   rows: GlobalRows,
   statuses: Readonly<Record<string, string>>,
   client: string,
 ): readonly EntityView[] {
-  const command = (row: Row, ...words: readonly string[]): string => {
+  const command = (row: Row, ...args: readonly string[]): string => {
     const project = row['project'] ?? 'default';
-    return shellLine([client, ...words, ...(project === 'default' ? [] : ['--project', String(project)])]);
+    return shellLine([client, ...args, ...(project === 'default' ? [] : ['--project', String(project)])]);
   };
-  // Members can have different volumes with the same name.
+  // A volume's command needs `--target`, because members can have different volumes with the same name.
   const target = (row: Row) => (row['node'] === null ? [] : ['--target', textOf(row, 'node')]);
   return [
-    ...grouped(rows.instances, instanceKey, (row) => ({
+    ...groupIntoEntities(rows.instances, getProjectKey, (row) => ({
       kind: 'instance',
-      command: command(row, 'info', nameOf(row)),
-      name: nameIn(row, textOf(row, 'name')),
-      state: statuses[instanceKey(row)] ?? null,
-      facts: [fact('Type', word('instance', row['type']))],
+      command: command(row, 'info', getName(row)),
+      name: withProject(row, textOf(row, 'name')),
+      state: statuses[getProjectKey(row)] ?? null,
+      facts: [fact('Type', decode('instance', row['type']))],
     })),
-    ...grouped(rows.pools, nameOf, (row) => ({
+    ...groupIntoEntities(rows.pools, getName, (row) => ({
       kind: 'storage pool',
-      command: command(row, 'storage', 'show', nameOf(row)),
-      name: nameOf(row),
-      state: word('state', row['state']),
+      command: command(row, 'storage', 'show', getName(row)),
+      name: getName(row),
+      state: decode('state', row['state']),
       facts: [fact('Driver', textOf(row, 'driver'))],
     })),
-    ...grouped(rows.networks, instanceKey, (row) => ({
+    ...groupIntoEntities(rows.networks, getProjectKey, (row) => ({
       kind: 'network',
-      command: command(row, 'network', 'show', nameOf(row)),
-      name: nameIn(row, nameOf(row)),
-      state: word('state', row['state']),
-      facts: [fact('Type', word('network', row['type']))],
+      command: command(row, 'network', 'show', getName(row)),
+      name: withProject(row, getName(row)),
+      state: decode('state', row['state']),
+      facts: [fact('Type', decode('network', row['type']))],
     })),
-    ...grouped(rows.images, imageKey, (row) => ({
+    ...groupIntoEntities(rows.images, imageKey, (row) => ({
       kind: 'image',
       command: command(row, 'image', 'info', textOf(row, 'fingerprint').slice(0, 12)),
-      name: nameIn(row, textOf(row, 'aliases').split(',').join(', ') || textOf(row, 'fingerprint').slice(0, 12)),
+      name: withProject(row, textOf(row, 'aliases').split(',').join(', ') || textOf(row, 'fingerprint').slice(0, 12)),
       state: null,
       facts: [
         fact('Fingerprint', textOf(row, 'fingerprint').slice(0, 12)),
         fact('Size', `${(Number(row['size']) / 1e6).toFixed(2)} MB`),
       ],
     })),
-    ...grouped(rows.volumes, volumeKey, (row) => ({
+    ...groupIntoEntities(rows.volumes, volumeKey, (row) => ({
       kind: 'custom volume',
-      command: command(row, 'storage', 'volume', 'show', textOf(row, 'pool'), nameOf(row), ...target(row)),
-      name: nameIn(row, `${textOf(row, 'pool')}/${nameOf(row)}`),
+      command: command(row, 'storage', 'volume', 'show', textOf(row, 'pool'), getName(row), ...target(row)),
+      name: withProject(row, `${textOf(row, 'pool')}/${getName(row)}`),
       state: null,
-      facts: [fact('Content type', word('content', row['content_type']))],
+      facts: [fact('Content type', decode('content', row['content_type']))],
     })),
   ];
 }
 
-/** E.g. `default c1`. Names are unique in a project. */
-function instanceKey(row: Row): string {
-  return `${textOf(row, 'project')} ${nameOf(row)}`;
+/** Returns the key of an instance or a network, e.g. `default c1`. Names are only unique within a project. */
+function getProjectKey(row: Row): string {
+  return `${textOf(row, 'project')} ${getName(row)}`;
 }
 
 const imageKey = (row: Row) => `${textOf(row, 'project')} ${textOf(row, 'fingerprint')}`;
-const volumeKey = (row: Row) => `${textOf(row, 'pool')} ${instanceKey(row)}`;
-const nameOf = (row: Row) => textOf(row, 'name');
+const volumeKey = (row: Row) => `${textOf(row, 'pool')} ${getProjectKey(row)}`;
+const getName = (row: Row) => textOf(row, 'name');
 const fact = (label: string, value: string) => ({ label, value });
 
-/** Contains the project if it is not the default one. */
-function nameIn(row: Row, name: string): string {
+/** Appends the project to a name, unless it is the default project. */
+function withProject(row: Row, name: string): string {
   const project = textOf(row, 'project');
   return project === 'default' ? name : `${name} (project ${project})`;
 }
 
-function word(kind: keyof typeof words, number: Row[string] | undefined): string {
-  return words[kind][Number(number)] ?? String(number);
+function decode(kind: keyof typeof codeNames, number: Row[string] | undefined): string {
+  return codeNames[kind][Number(number)] ?? String(number);
 }
 
-/** Combines the rows with the same key, of which there is one for each member that has the entity. */
-function grouped(
+/** Combines the rows with the same key into one entity. There is one row for each member that has the entity. */
+function groupIntoEntities(
   rows: readonly Row[],
   key: (row: Row) => string,
-  shape: (row: Row) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
+  describe: (row: Row) => Pick<EntityView, 'kind' | 'name' | 'state' | 'facts' | 'command'>,
 ): readonly EntityView[] {
   const groups = new Map<string, Row[]>();
   for (const row of rows) groups.set(key(row), [...(groups.get(key(row)) ?? []), row]);
@@ -117,18 +118,18 @@ function grouped(
         .filter((row) => row['node'] !== null)
         .map((row) => ({
           node: textOf(row, 'node'),
-          state: row['node_state'] === undefined ? null : word('state', row['node_state']),
+          state: row['node_state'] === undefined ? null : decode('state', row['node_state']),
         }))
         .toSorted((a, b) => compareNames(a.node, b.node));
-      const view = shape(first);
+      const view = describe(first);
       return [{ ...view, pending: [view.state, ...on.map(({ state }) => state)].includes('Pending'), on }];
     })
     .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
 /**
- * Replaces the names of members by those of their nodes. They differ if the cluster was formed by hand.
- * @param members rows of the table `nodes`
+ * Replaces the member names in the entities by the names of their nodes. They differ if the cluster was formed by hand.
+ * @param members the rows of the table `nodes`
  */
 export function onNodes(
   entities: readonly EntityView[],
@@ -138,15 +139,18 @@ export function onNodes(
   const nodes = new Map(members.map((row) => [textOf(row, 'name'), nodeAt(textOf(row, 'address'))]));
   return entities.map((entity) => ({
     ...entity,
-    on: entity.on.map((place) => ({ ...place, node: nodes.get(place.node) ?? place.node })),
+    on: entity.on.map((location) => ({ ...location, node: nodes.get(location.node) ?? location.node })),
   }));
 }
 
-/** Statuses of instances in `GET /1.0/instances?recursion=1&all-projects=true`, by {@link instanceKey}. */
+/**
+ * Extracts the statuses of instances from the response to `GET /1.0/instances?recursion=1&all-projects=true`, by
+ * {@link getProjectKey}.
+ */
 export function readStatuses(metadata: unknown): Readonly<Record<string, string>> {
-  const listed: unknown[] = Array.isArray(metadata) ? metadata : [];
+  const instances: unknown[] = Array.isArray(metadata) ? metadata : [];
   return Object.fromEntries(
-    listed.flatMap((value) => {
+    instances.flatMap((value) => {
       if (typeof value !== 'object' || value === null || !('name' in value) || !('status' in value)) return [];
       const project = 'project' in value ? String(value.project) : 'default';
       return [[`${project} ${String(value.name)}`, String(value.status)] as const];

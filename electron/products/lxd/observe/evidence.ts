@@ -3,83 +3,84 @@ import type { Quote } from '../../../../shared/model/quote.ts';
 import { quoteOf } from '../../../core/recipes/causes.ts';
 import type { FileFacts } from './member-files.ts';
 
-/** A member on a running node. */
+/** What the files and the daemon of a running node show about its cluster member. */
 export interface MemberEvidence extends FileFacts {
   readonly node: string;
-  /** Its cluster address, e.g. `172.28.31.12:8443`. */
+  /** The member's cluster address, e.g. `172.28.31.12:8443`. */
   readonly address: string;
-  /** The node was created with that address, so it has it again after a restart. */
+  /** Whether the node was created with that address, and so gets it again at a restart. */
   readonly isOwnAddress: boolean;
-  /** Its setting `cluster.https_address`, if that is not `address`. */
+  /** The member's setting `cluster.https_address` if it differs from `address`, otherwise null. */
   readonly otherSetting: string | null;
-  /** Its API responds. */
+  /** Whether the member's API responds. */
   readonly serves: boolean;
-  /** Fingerprints of the members' certificates that it trusts; null while unknown. */
+  /** The fingerprints of the member certificates that it trusts, or null while unknown. */
   readonly trusts: readonly string[] | null;
 }
 
-/** An open entry of `lxc warning list` about a heartbeat or a clock. */
+/** An unresolved entry of `lxc warning list` about a failed heartbeat or clock skew. */
 export interface Report {
-  /** The node that made it. */
+  /** The node that recorded the warning. */
   readonly node: string;
-  /** The node whose heartbeat failed; null for a clock. */
+  /** The node whose heartbeat failed, or null for clock skew. */
   readonly about: string | null;
   readonly text: string;
 }
 
-/** All that can show the cause of a problem. */
+/** Everything that was collected to diagnose a problem of an LXD or Incus cluster. */
 export interface Evidence {
   readonly members: readonly MemberEvidence[];
-  /** Fingerprints of the members' certificates in the cluster's trust store; null while unknown. */
+  /** The fingerprints of the member certificates in the cluster's trust store, or null while unknown. */
   readonly trustStore: readonly string[] | null;
-  /** The newest first. */
+  /** The product's own warnings, the newest first. */
   readonly reports: readonly Report[];
   readonly now: Millis;
 }
 
 /**
- * Nodes whose certificate the trust store or a member lacks. Open connections go on working, so this may only show when
- * a member restarts or fails. A member that is starting has an old copy of the store, which only counts if the store
- * cannot be read.
+ * Returns the nodes whose certificate is missing from the trust store or from a member's copy of it. Open connections
+ * keep working, so the effect may only appear when a member restarts or fails. A member that is starting has an old
+ * copy, which only counts if the trust store cannot be read.
  */
 export function untrusted({ members, trustStore }: Evidence): readonly string[] {
-  const copies = members.filter(({ serves }) => serves || trustStore === null).map(({ trusts }) => trusts);
-  const lists = [trustStore, ...copies].filter((list) => list !== null);
+  const localTrustLists = members.filter(({ serves }) => serves || trustStore === null).map(({ trusts }) => trusts);
+  const lists = [trustStore, ...localTrustLists].filter((list) => list !== null);
   return members
     .filter(({ certificate }) => certificate !== null && lists.some((list) => !list.includes(certificate.fingerprint)))
     .map(({ node }) => node);
 }
 
 /**
- * Nodes whose `cluster.crt` is not the one that most members have. In a tie, the leader's is right, and without a
- * leader none is known to be.
+ * Returns the nodes whose `cluster.crt` differs from the one that most members have. In a tie, the leader's counts as
+ * correct; without a leader, none of the tied ones is reported.
  */
 export function withOtherCertificate({ members }: Evidence, leader: string | null): readonly string[] {
-  const known = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
-  const weights = known.map(({ clusterCertificate }) => {
-    const alike = known.filter((other) => other.clusterCertificate === clusterCertificate);
+  const withCertificate = members.filter(({ clusterCertificate }) => clusterCertificate !== null);
+  const weights = withCertificate.map(({ clusterCertificate }) => {
+    const alike = withCertificate.filter((other) => other.clusterCertificate === clusterCertificate);
     return alike.length + (alike.some(({ node }) => node === leader) ? 0.5 : 0);
   });
-  return known.filter((_, at) => (weights[at] ?? 0) < Math.max(...weights)).map(({ node }) => node);
+  return withCertificate.filter((_, index) => (weights[index] ?? 0) < Math.max(...weights)).map(({ node }) => node);
 }
 
-/** Nodes whose own certificate has expired, or is not valid yet. */
+/** Returns the nodes whose server certificate has expired or is not valid yet. */
 export const outOfDate = ({ members, now }: Evidence): readonly string[] =>
   members
     .filter(
-      ({ certificate }) => certificate !== null && (now > certificate.validTo || now < certificate.validFrom - skew),
+      ({ certificate }) =>
+        certificate !== null && (now > certificate.validTo || now < certificate.validFrom - clockSkewToleranceMs),
     )
     .map(({ node }) => node);
 
 /**
- * Milliseconds by which the clock of a node may be ahead of this machine's, so that a new certificate looks as if it
- * were not valid yet.
+ * How far the clock of a node may be ahead of this machine's. Without this tolerance, a new certificate could look as
+ * if it were not valid yet.
  */
-const skew = 3600_000;
+const clockSkewToleranceMs = 3600_000;
 
 /**
- * Nodes whose certificates all members accept. With any other, a client would fail for its own fault, and fill the
- * logs.
+ * Returns the nodes whose certificates all members accept. Probes only run on these: on any other node they would fail
+ * because of its certificates, and fill the logs.
  */
 export function credibleMembers(evidence: Evidence, leader: string | null): readonly string[] {
   const suspects = [...untrusted(evidence), ...outOfDate(evidence), ...withOtherCertificate(evidence, leader)];
@@ -91,7 +92,10 @@ export function credibleMembers(evidence: Evidence, leader: string | null): read
     .map(({ node }) => node);
 }
 
-/** The newest line that matches in the logs of these nodes, or of all. */
+/**
+ * Returns the newest recent error that matches in the logs of these nodes, or of all nodes if none is given. Null if
+ * there is none.
+ */
 export function logged(
   { members }: Evidence,
   matches: (text: string) => boolean,
@@ -105,17 +109,17 @@ export function logged(
 }
 
 /**
- * The best error about a member: what the leader's heartbeat got, what the leader logged about it, or what it logged
- * itself.
+ * Finds the most telling error about a member: the error of the leader's heartbeat to it, or else what the leader
+ * logged about it, or else what it logged itself.
  */
 export function errorAbout(evidence: Evidence, node: string, leader: string | null): Quote | null {
   const report = evidence.reports.find((one) => one.about === node && one.node === leader);
   const address = evidence.members.find((one) => one.node === node)?.address;
-  const inLog = (text: string) =>
+  const findInLeaderLog = (text: string) =>
     leader === null || leader === node ? null : logged(evidence, (line) => line.includes(text), leader);
   return (
     (report === undefined ? null : { node: report.node, text: report.text }) ??
-    (address === undefined ? null : inLog(address)) ??
+    (address === undefined ? null : findInLeaderLog(address)) ??
     logged(evidence, () => true, node)
   );
 }

@@ -5,50 +5,59 @@ import { actionRemedy, quoted } from '../../../../shared/verdict/remedy.ts';
 import { keepsQuorum } from '../../../../shared/verdict/resizing.ts';
 import type { ClusterMember } from './cluster-members.ts';
 
-/** The failure domain of members that were not assigned to one. They do not necessarily fail together. */
-const unset = 'default';
+/** The failure domain of members that were not assigned one. They do not necessarily fail together. */
+const defaultDomain = 'default';
 
 export interface DomainFacts {
   readonly lab: string;
   readonly database: DatabaseView;
-  /** Null while unknown. */
+  /** The product's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
-  /** Node of the lab that has this address. */
+  /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
 
-/** Warns of a failure domain whose loss would end the majority, and says how to move votes out of it. */
+/**
+ * Returns a warning if one failure domain has so many voters that losing it would lose the quorum. The fix says how to
+ * move a vote out of it.
+ */
 export function domainWarning({ lab, database, members, nodeAt }: DomainFacts): readonly Warning[] {
   const quorum = quorumOf(database);
   const { voting, state, leader } = quorum;
   const domains = new Map(
-    (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || unset] as const),
+    (members ?? []).map(({ address, failureDomain }) => [nodeAt(address), failureDomain || defaultDomain] as const),
   );
-  const all = [...new Set(domains.values())].toSorted();
-  if (state !== 'quorum' || all.length < 2) return [];
-  const votesIn = (domain: string) => voting.filter((node) => domains.get(node) === domain);
-  const worst = all.find((domain) => domain !== unset && !keepsQuorum(quorum, votesIn(domain)));
-  if (worst === undefined) return [];
-  const held = votesIn(worst);
+  const domainNames = [...new Set(domains.values())].toSorted();
+  if (state !== 'quorum' || domainNames.length < 2) return [];
+  const listVoters = (domain: string) => voting.filter((node) => domains.get(node) === domain);
+  const criticalDomain = domainNames.find(
+    (domain) => domain !== defaultDomain && !keepsQuorum(quorum, listVoters(domain)),
+  );
+  if (criticalDomain === undefined) return [];
+  const criticalVoters = listVoters(criticalDomain);
   return [
     {
       code: 'database/one-domain',
-      message: `Losing ${worst} ends the cluster: ${held.length} of ${voting.length} votes are there.`,
-      fix: fixOf(),
+      message: `Losing ${criticalDomain} ends the cluster: ${criticalVoters.length} of ${voting.length} votes are there.`,
+      fix: describeFix(),
       database: database.id,
     },
   ];
 
-  function fixOf(): string {
-    const free = database.replicas.filter(({ answers, votes }) => answers && votes === false).map(({ node }) => node);
+  function describeFix(): string {
+    const nonVoters = database.replicas
+      .filter(({ answers, votes }) => answers && votes === false)
+      .map(({ node }) => node);
     // Moving a vote must not make another domain just as critical.
-    const candidates = all.filter(
-      (domain) => votesIn(domain).length + 1 < held.length && free.some((node) => domains.get(node) === domain),
+    const candidates = domainNames.filter(
+      (domain) =>
+        listVoters(domain).length + 1 < criticalVoters.length && nonVoters.some((node) => domains.get(node) === domain),
     );
-    const mover = held.find((node) => node !== leader) ?? worst;
-    const move = `To move a vote out of ${worst}: ${quoted(lab, actionRemedy('move-role', mover))}, then ${quoted(lab, actionRemedy('start-daemon', mover))}.`;
-    const lacks = all.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
-    if (candidates.length > 0) return `${move} ${lacks}`.trimEnd();
-    return lacks === '' ? 'Add members in other failure domains.' : lacks;
+    const voterToMove = criticalVoters.find((node) => node !== leader) ?? criticalDomain;
+    const moveHint = `To move a vote out of ${criticalDomain}: ${quoted(lab, actionRemedy('move-role', voterToMove))}, then ${quoted(lab, actionRemedy('start-daemon', voterToMove))}.`;
+    const thirdDomainHint =
+      domainNames.length === 2 ? 'With two failure domains, one of them always has the majority: use three.' : '';
+    if (candidates.length > 0) return `${moveHint} ${thirdDomainHint}`.trimEnd();
+    return thirdDomainHint === '' ? 'Add members in other failure domains.' : thirdDomainHint;
   }
 }

@@ -1,4 +1,7 @@
-/** Statements for the global database, which are sent together. The tables are the same in LXD 5.0 and Incus 6. */
+/**
+ * The statements with which Quorate reads the global database of a cluster. They are sent in one request. The tables
+ * are the same in LXD 5.0 and Incus 6.
+ */
 const statements = {
   nodes: 'SELECT name, address, state, schema, api_extensions FROM nodes',
   instances:
@@ -12,8 +15,8 @@ const statements = {
   volumes:
     'SELECT storage_pools.name AS pool, storage_volumes.name, storage_volumes.content_type, projects.name AS project, nodes.name AS node FROM storage_volumes JOIN storage_pools ON storage_pools.id = storage_volumes.storage_pool_id JOIN projects ON projects.id = storage_volumes.project_id LEFT JOIN nodes ON nodes.id = storage_volumes.node_id WHERE storage_volumes.type = 2',
   config: "SELECT key, value FROM config WHERE key LIKE 'cluster.%'",
-  // Type 2 is the certificate of a member. Status 3 is resolved. The numbers of the types of warnings differ between
-  // versions.
+  // Certificate type 2 is that of a member, and warning status 3 is resolved. Warnings are selected by their text,
+  // because their type codes differ between versions.
   certificates: 'SELECT fingerprint FROM certificates WHERE type = 2',
   warnings:
     "SELECT reporter.address AS reporter, subject.address AS subject, last_message AS message FROM warnings JOIN nodes AS reporter ON reporter.id = warnings.node_id LEFT JOIN nodes AS subject ON subject.id = warnings.entity_id WHERE warnings.status != 3 AND (last_message LIKE 'leaderTime:%' OR last_message LIKE '%heartbeat request%') ORDER BY last_seen_date DESC",
@@ -21,8 +24,8 @@ const statements = {
 
 export type GlobalTable = keyof typeof statements;
 
-/** Body of `POST /internal/sql`. */
+/** The body of `POST /internal/sql` with all statements. */
 export const globalQuery = { database: 'global', query: Object.values(statements).join('; ') };
 
-/** In the order of the results. */
+/** The names of the statements, in the order of their results. */
 export const globalTables: readonly GlobalTable[] = Object.keys(statements) as GlobalTable[];

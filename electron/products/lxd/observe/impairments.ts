@@ -10,80 +10,96 @@ import { errorAbout, type Evidence } from './evidence.ts';
 import { faultOf, type MemberFault } from './member-faults.ts';
 import type { RollingUpgrade } from './rolling-upgrade.ts';
 
+/** The observations from which {@link findMemberImpairments} decides which votes count. */
 export interface ImpairmentFacts {
   readonly lab: string;
-  /** E.g. `LXD`. */
+  /** The product's name, e.g. `LXD`. */
   readonly product: string;
-  /** Seconds without a heartbeat after which the product calls a member Offline. */
+  /** The seconds without a heartbeat after which the product reports a member as Offline. */
   readonly offlineThreshold: number;
-  /** As each server reports it. */
+  /** The database as its servers report it. */
   readonly database: DatabaseView;
-  /** The product's own list; null while unknown. */
+  /** The product's own member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
   /** Addresses of members that the leader cannot reach. */
   readonly unreachable: ReadonlySet<string>;
-  /** Nodes whose daemon says that it is in no cluster. */
+  /** The nodes whose daemon reports that it is not clustered. */
   readonly unclustered: readonly string[];
   readonly upgrade: RollingUpgrade | null;
   readonly evidence: Evidence;
-  /** Path of dqlite's folder. */
+  /** The path of dqlite's data directory. */
   readonly folder: string;
   readonly lasts: Lasts;
-  /** Node of the lab that has this address. */
+  /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
 
 /**
- * Seconds by which a heartbeat can be late in a healthy cluster. The leader writes all heartbeats of a round at its
- * end, so a live member is sometimes Offline for a moment.
+ * How late a heartbeat can be in a healthy cluster. The leader records all heartbeats of a round at its end, so a live
+ * member is sometimes Offline for a moment.
  */
-const late = 3;
+const heartbeatGraceSeconds = 3;
 
-/** Milliseconds in which every voter learns about a new leader. */
-const newLeader = 2000;
+/** The time within which every voter learns of a new leader. */
+const newLeaderGraceMs = 2000;
 
-/** Milliseconds in which a daemon that has joined is asked again. */
-const newMember = 2000;
+/** The time within which a daemon that has just joined is polled again. */
+const newMemberGraceMs = 2000;
 
 /**
- * Why servers cannot vote, by node. One that is disconnected needs no other reason, and one that does not respond only
- * gets its cause.
+ * Finds the members of an LXD or Incus cluster that are impaired, e.g. unable to vote, and returns the reason for each
+ * by node. Causes from files and logs take precedence over symptoms such as a missing heartbeat. A disconnected node is
+ * skipped, because it needs no further reason, and an unresponsive one is only included if a cause is known.
  */
 export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, MemberFault> {
   const { database, members, nodeAt } = facts;
   const { leader } = quorumOf(database);
-  const memberOn = (node: string | null) => members?.find(({ address }) => nodeAt(address) === node);
-  // If the leader itself is Offline, it has not written any heartbeats yet, and the list is older than its election.
-  const isCurrent = memberOn(leader)?.status !== 'Offline';
-  const found = database.replicas.flatMap((replica) => {
+  const findMember = (node: string | null) => members?.find(({ address }) => nodeAt(address) === node);
+  // If the list reports the leader itself as Offline, the leader has not recorded any heartbeats yet, so the statuses
+  // predate its election and are ignored.
+  const isListCurrent = findMember(leader)?.status !== 'Offline';
+  const faultEntries = database.replicas.flatMap((replica) => {
     if (replica.cut === true || replica.kind === 'none' || replica.foreign === true) return [];
-    const member = memberOn(replica.node);
+    const member = findMember(replica.node);
     const evidence = facts.evidence.members.find(({ node }) => node === replica.node);
     const fault =
-      ofLostData(facts, replica, member) ?? (evidence === undefined ? null : faultOf({ ...facts, leader }, evidence));
+      detectLostData(facts, replica, member) ??
+      (evidence === undefined ? null : faultOf({ ...facts, leader }, evidence));
     const isUpgrade = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
     if (fault !== null && !isUpgrade) return [[replica.node, fault] as const];
     if (!replica.answers && !isUpgrade) return [];
-    const listedAs = isCurrent && member !== undefined ? ofMember(facts, replica.node, member, leader) : null;
-    const broken = ofConnection(facts, replica, leader) ?? ofFollower(facts, replica, leader);
-    const other = listedAs ?? broken;
-    // The daemon of an older version stops when it finds a newer one, so this is no network problem.
-    const isBehind = (other !== null || isUpgrade) && facts.upgrade?.behind.includes(replica.node) === true;
-    const why = ofUpgrade(facts, replica.node, isBehind) ?? other;
-    if (why === null) return [];
-    const follows = broken === null && leader !== null && (replica.node === leader || replica.leader === leader);
-    if (!follows || isUpgrade || why.waitsFor === undefined || listedAs?.cause === 'offline')
-      return [[replica.node, why] as const];
-    return [[replica.node, { ...why, effect: isBehind ? 'none' : 'clients' }] as const];
+    const statusImpairment =
+      isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
+    const linkImpairment =
+      detectUnreachableVoter(facts, replica, leader) ?? detectLeaderlessVoter(facts, replica, leader);
+    const symptom = statusImpairment ?? linkImpairment;
+    // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade,
+    // not to the network.
+    const isBehind = (symptom !== null || isUpgrade) && facts.upgrade?.behind.includes(replica.node) === true;
+    const impairment = detectUpgradeWait(facts, replica.node, isBehind) ?? symptom;
+    if (impairment === null) return [];
+    // A member that is only blocked by an upgrade and still follows the leader keeps its vote.
+    const followsLeader =
+      linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
+    if (!followsLeader || isUpgrade || impairment.waitsFor === undefined || statusImpairment?.cause === 'offline')
+      return [[replica.node, impairment] as const];
+    return [[replica.node, { ...impairment, effect: isBehind ? 'none' : 'clients' }] as const];
   });
-  return new Map<string, MemberFault>(found);
+  return new Map<string, MemberFault>(faultEntries);
 }
 
-/** The product calls such a member Online until its offline threshold has passed, although the vote is gone at once. */
-function ofLostData(facts: ImpairmentFacts, { node, kind, role }: Replica, member?: ClusterMember): MemberFault | null {
+/**
+ * Detects a member whose daemon has lost its data. The product reports it as Online until the offline threshold has
+ * passed, although its vote is gone at once.
+ */
+function detectLostData(
+  facts: ImpairmentFacts,
+  { node, kind, role }: Replica,
+  member?: ClusterMember,
+): MemberFault | null {
   const { lab, product, members, unclustered, lasts } = facts;
   const isJoining = kind === 'joining' || (members !== null && member === undefined && role !== 'leftover');
-  if (isJoining || !unclustered.includes(node) || !lasts(`${node} knows no cluster`, newMember)) return null;
+  if (isJoining || !unclustered.includes(node) || !lasts(`${node} knows no cluster`, newMemberGraceMs)) return null;
   return {
     cause: 'damaged',
     effect: 'now',
@@ -92,8 +108,11 @@ function ofLostData(facts: ImpairmentFacts, { node, kind, role }: Replica, membe
   };
 }
 
-/** A member that waits for the upgrade of others serves no requests. Incus calls those others Blocked. */
-function ofUpgrade({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: boolean): Impairment | null {
+/**
+ * Returns the impairment of a member during a rolling upgrade: it is upgraded and waits for the others, serving no
+ * requests, or it is one of those others, which Incus reports as Blocked.
+ */
+function detectUpgradeWait({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: boolean): Impairment | null {
   if (upgrade === null || !(isBehind || upgrade.waiting.includes(node))) return null;
   const [next] = upgrade.behind;
   return {
@@ -104,7 +123,8 @@ function ofUpgrade({ lab, upgrade }: ImpairmentFacts, node: string, isBehind: bo
   };
 }
 
-function ofMember(
+/** Detects a member that the product reports as Blocked, or as Offline for longer than a late heartbeat explains. */
+function detectBadStatus(
   facts: ImpairmentFacts,
   node: string,
   { status, message }: ClusterMember,
@@ -117,16 +137,17 @@ function ofMember(
       message: `${product} calls ${node} Blocked: ${message.toLowerCase()}`,
       ...advise(lab, '', actionRemedy('upgrade', node)),
     };
-  if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + late) return null;
+  if (status !== 'Offline' || (secondsSinceHeartbeat(message) ?? Infinity) < offlineThreshold + heartbeatGraceSeconds)
+    return null;
   return {
     cause: 'offline',
     message: `${product} calls ${node} Offline: the leader gets no heartbeat from it`,
-    ...adviceAbout(facts, node, leader),
+    ...adviseOnMember(facts, node, leader),
   };
 }
 
-/** The kernel of the leader's node gets no acknowledgements from this server. */
-function ofConnection(
+/** Detects a voter from which the kernel of the leader's node receives no TCP acknowledgements. */
+function detectUnreachableVoter(
   facts: ImpairmentFacts,
   { node, address, votes }: Replica,
   leader: string | null,
@@ -142,27 +163,27 @@ function ofConnection(
   };
 }
 
-/** A voter that knows no leader, although there is one, has no connection to it. */
-function ofFollower(
+/** Detects a voter that knows no leader although there is one, which means that it has no connection to the leader. */
+function detectLeaderlessVoter(
   facts: ImpairmentFacts,
-  { node, votes, leads, leader: follows }: Replica,
+  { node, votes, leads, leader: knownLeader }: Replica,
   leader: string | null,
 ): Impairment | null {
-  if (leader === null || votes !== true || leads !== false || follows !== null) return null;
-  if (!facts.lasts(`${node} knows no leader`, newLeader)) return null;
+  if (leader === null || votes !== true || leads !== false || knownLeader !== null) return null;
+  if (!facts.lasts(`${node} knows no leader`, newLeaderGraceMs)) return null;
   return {
     cause: 'unreachable',
     message: `${node} receives nothing from the leader, ${leader}`,
-    ...adviceAbout(facts, node, leader),
+    ...adviseOnMember(facts, node, leader),
   };
 }
 
-const adviceAbout = ({ lab, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
+const adviseOnMember = ({ lab, evidence }: ImpairmentFacts, node: string, leader: string | null): Advice =>
   explain(errorAbout(evidence, node, leader), knownCauses({ lab, evidence, leader }, node));
 
 /**
- * Seconds in LXD's message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000 UTC)`; null for any other
- * message.
+ * Parses the seconds from LXD's status message, e.g. `No heartbeat for 1m11.198987574s (2026-11-20 12:03:04 +0000
+ * UTC)`. Returns null for any other message.
  */
 export function secondsSinceHeartbeat(message: string): number | null {
   // oxlint-disable-next-line quorate/own-words -- the words of LXD
@@ -171,10 +192,10 @@ export function secondsSinceHeartbeat(message: string): number | null {
 }
 
 /**
- * The database without the votes that do not count. A leader that works until its next connection or file keeps its
- * vote: it leads until then.
- * @param serves whether the product's API responds on some node. Without a majority it would not, so a majority of the
- *   votes is kept, including the leader's, except those that are known to take no part in commits.
+ * Marks the impaired replicas in the database view, so that their votes do not count. A leader whose fault only takes
+ * effect at its next connection or file keeps its vote, because it leads until then.
+ * @param serves whether the product's API responds on some node. That proves that there is a majority, so enough votes
+ *   for one are kept, including the leader's. Votes that are known to take no part in commits are never kept.
  */
 export function withImpairments(
   database: DatabaseView,
@@ -182,7 +203,7 @@ export function withImpairments(
   serves: boolean,
 ): DatabaseView {
   const impair = (
-    counts: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
+    shouldImpair: (node: string, cause: Impairment['cause'], effect: MemberFault['effect']) => boolean,
   ): DatabaseView => ({
     ...database,
     replicas: database.replicas.map((replica) => {
@@ -191,18 +212,22 @@ export function withImpairments(
       const { effect, ...impaired } = fault;
       if (serves && effect === 'none') return replica;
       if (serves && effect === 'clients') return { ...replica, refusesClients: impaired.message };
-      return counts(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
+      return shouldImpair(replica.node, impaired.cause, effect) ? { ...replica, impaired } : replica;
     }),
   });
   const { answering, needed, voting, leader, state } = quorumOf(impair((_node, _cause, effect) => effect === 'now'));
   if (!serves || (state !== 'quorum' && state !== 'no-leader')) return impair(() => true);
-  const voters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
-  const leaderLast = [...voters.filter((node) => node !== leader), ...voters.filter((node) => node === leader)];
-  const kept = new Set(leaderLast.slice(answering - needed));
+  const suspectedVoters = voting.filter((node) => faults.has(node) && !keepsVote(faults.get(node)));
+  const leaderLast = [
+    ...suspectedVoters.filter((node) => node !== leader),
+    ...suspectedVoters.filter((node) => node === leader),
+  ];
+  // Only as many suspected voters are discounted as the majority can spare, the leader last.
+  const keptVoters = new Set(leaderLast.slice(answering - needed));
   return impair((node, cause, effect) => {
-    // An election needs new connections, but no new file.
+    // Without a leader, only a disk fault can spare a vote: an election needs new connections, but no new file.
     if (leader === null && cause !== 'cannot-write') return true;
-    return !kept.has(node) && !(node === leader && effect === 'later');
+    return !keptVoters.has(node) && !(node === leader && effect === 'later');
   });
 }
 

@@ -2,40 +2,46 @@ import { WebSocket } from 'ws';
 import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../lib/node-timers.ts';
 
-/** Milliseconds: for a connection to open, and until the next attempt. */
-const limits = { connect: 5000, retry: 2000 };
+/** The timeout for opening the connection, and the delay before reconnecting. */
+const timingMs = { connect: 5000, retry: 2000 };
 
 export interface LifecycleOptions {
   readonly sockets: NodeSockets;
   /** Path of the daemon's unix socket. */
   readonly socket: string;
-  /** An action, e.g. `instance-created`; null if events may have been missed, because the stream has just started. */
+  /**
+   * Called with the action of each event, e.g. `instance-created`, and with null when the stream opens, because events
+   * may have been missed until then.
+   */
   readonly onEvent: (action: string | null) => void;
-  /** The stream ended, so the daemon may have stopped. */
+  /** Called when the stream ends, which may mean that the daemon has stopped. */
   readonly onEnd: () => void;
 }
 
-/** The lifecycle events that one daemon sends: its own and those of other members. Reconnects until it is stopped. */
+/**
+ * Subscribes to the lifecycle events of one LXD or Incus daemon over a WebSocket. They include the events of the other
+ * members. It reconnects until it is stopped with `follow(false)`.
+ */
 export class LifecycleEvents {
   #socket: WebSocket | null = null;
-  #wanted = false;
+  #isFollowing = false;
   #stopTimer: () => void = () => {};
 
   constructor(private readonly options: LifecycleOptions) {}
 
-  follow(wanted: boolean): void {
-    if (wanted === this.#wanted) return;
-    this.#wanted = wanted;
+  follow(shouldFollow: boolean): void {
+    if (shouldFollow === this.#isFollowing) return;
+    this.#isFollowing = shouldFollow;
     this.#stopTimer();
-    if (wanted) this.#open();
-    else this.#drop();
+    if (shouldFollow) this.#open();
+    else this.#disconnect();
   }
 
   #open(): void {
     const { sockets, socket: path, onEvent } = this.options;
     const socket = new WebSocket('ws://unix/1.0/events?type=lifecycle&all-projects=true', {
       createConnection: () => sockets.stream(path) as never,
-      handshakeTimeout: limits.connect,
+      handshakeTimeout: timingMs.connect,
       perMessageDeflate: false,
     });
     this.#socket = socket;
@@ -44,24 +50,27 @@ export class LifecycleEvents {
       const action = readAction(data.toString());
       if (action !== null) onEvent(action);
     });
-    // A `close` follows each error.
+    // Errors are ignored, because a `close` event follows each one.
     socket.on('error', () => undefined);
     socket.on('close', () => {
       if (this.#socket !== socket) return;
       this.#socket = null;
-      this.#stopTimer = nodeTimers.after(limits.retry, () => this.#open());
+      this.#stopTimer = nodeTimers.after(timingMs.retry, () => this.#open());
       this.options.onEnd();
     });
   }
 
-  #drop(): void {
+  #disconnect(): void {
     const socket = this.#socket;
     this.#socket = null;
     socket?.terminate();
   }
 }
 
-/** E.g. `cluster-member-removed` of `{"metadata": {"action": …}, "type": "lifecycle"}`; null for any other message. */
+/**
+ * Extracts the action, e.g. `cluster-member-removed`, from `{"metadata": {"action": …}, "type": "lifecycle"}`. Returns
+ * null for any other message.
+ */
 export function readAction(message: string): string | null {
   try {
     const value = JSON.parse(message) as { type?: unknown; metadata?: { action?: unknown } | null } | null;

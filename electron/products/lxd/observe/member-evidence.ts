@@ -8,10 +8,15 @@ import { MemberFiles } from './member-files.ts';
 import { textOf } from './sql-results.ts';
 import type { LxdSources } from './sources.ts';
 
-/** Puts together what the files of the nodes, their daemons and the global database say about the members. */
+/**
+ * Collects the evidence for diagnosing LXD members, from the files of the nodes, their daemons and the global database.
+ */
 export class EvidenceSource implements Part {
   readonly #files: NodeSources<MemberFiles>;
-  /** The members at the last change, by node. A node gets its `cluster.crt` when it joins. */
+  /**
+   * The nodes that were serving members at the last change. The files of a new member are read at once, because a node
+   * gets its `cluster.crt` when it joins.
+   */
   #members: readonly string[] = [];
 
   constructor(
@@ -37,18 +42,22 @@ export class EvidenceSource implements Part {
     this.#members = members;
   }
 
-  /** The logs are only read while this is true. */
+  /** Sets whether the lab has a problem. The logs are only read while it has one. */
   setTroubled(isTroubled: boolean): void {
     for (const node of this.lab.nodes.running) this.#files.of(node)?.setTroubled(isTroubled && this.#isMember(node));
   }
 
-  /** @param rows null while unknown @param nodeAt the node of the lab that has this address */
+  /**
+   * Returns the current evidence. Members whose join is still pending are left out.
+   * @param rows the contents of the global database, or null while they are unknown
+   * @param nodeAt returns the lab node that has an address
+   */
   current(rows: GlobalRows | null, nodeAt: (address: string) => string | null): Evidence {
-    const joined = rows?.nodes.filter((row) => row['state'] !== 1).map((row) => textOf(row, 'address'));
+    const joinedAddresses = rows?.nodes.filter((row) => row['state'] !== 1).map((row) => textOf(row, 'address'));
     return {
       members: this.lab.nodes.running
-        .flatMap((node) => this.#member(node) ?? [])
-        .filter(({ address }) => joined?.includes(address) !== false),
+        .flatMap((node) => this.#buildMemberEvidence(node) ?? [])
+        .filter(({ address }) => joinedAddresses?.includes(address) !== false),
       trustStore: rows?.certificates.map((row) => textOf(row, 'fingerprint')) ?? null,
       reports: (rows?.warnings ?? []).flatMap((row) => {
         const node = nodeAt(textOf(row, 'reporter'));
@@ -62,28 +71,30 @@ export class EvidenceSource implements Part {
   }
 
   #isMember(node: string): boolean {
-    return this.#addressOf(node) !== null;
+    return this.#findRaftAddress(node) !== null;
   }
 
   /**
-   * A member whose address setting was edited does not find itself in its list of servers, but the address of its node
-   * is there.
+   * Returns the Raft address of the member on this node, or null if it is not a member. If its address setting was
+   * edited, it does not find itself in its list of servers, so the node's addresses are tried too.
    */
-  #addressOf(node: string): string | null {
+  #findRaftAddress(node: string): string | null {
     const daemon = this.daemons.of(node);
-    const own = this.lab.nodes.addressesOf(node);
-    return (daemon?.self ?? daemon?.raft?.find(({ address }) => own.includes(hostOf(address))))?.address ?? null;
+    const nodeAddresses = this.lab.nodes.addressesOf(node);
+    return (
+      (daemon?.self ?? daemon?.raft?.find(({ address }) => nodeAddresses.includes(hostOf(address))))?.address ?? null
+    );
   }
 
-  #member(node: string): MemberEvidence | null {
+  #buildMemberEvidence(node: string): MemberEvidence | null {
     const daemon = this.daemons.of(node);
     const facts = this.#files.of(node)?.facts ?? null;
-    const found = this.lab.nodes.named(node);
-    const address = this.#addressOf(node);
-    if (daemon === undefined || address === null || facts === null || found === undefined) return null;
+    const container = this.lab.nodes.named(node);
+    const address = this.#findRaftAddress(node);
+    if (daemon === undefined || address === null || facts === null || container === undefined) return null;
     return {
       ...facts,
-      ...(detachedAddresses(found).length > 0 ? { addressError: null } : {}),
+      ...(detachedAddresses(container).length > 0 ? { addressError: null } : {}),
       node,
       address,
       isOwnAddress: this.lab.nodes.addressesOf(node).includes(hostOf(address)),

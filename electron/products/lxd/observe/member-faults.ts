@@ -14,40 +14,47 @@ import {
 import { logged, outOfDate, untrusted, withOtherCertificate, type MemberEvidence } from './evidence.ts';
 import { startError } from './log-errors.ts';
 
-/** An impairment, and how sure its effect is. Without `effect`, it is a symptom that a working cluster can refute. */
+/**
+ * An impairment of a member, with its known effect. Without `effect`, it is only a symptom, which a working cluster can
+ * refute.
+ */
 export interface MemberFault extends Impairment {
   /**
-   * `now`: the server takes no part in commits. `later`: it does until its next connection or file. While another
-   * member serves requests, `clients`: it votes, but serves none itself, and `none`: it does both.
+   * What the fault does.
+   * - `now`: the server takes no part in commits.
+   * - `later`: it takes part until it needs a new connection or file.
+   * - `clients`: it votes, but serves no requests.
+   * - `none`: it votes and serves requests.
+   * The last two only apply while some member serves requests.
    */
   readonly effect?: 'now' | 'later' | 'clients' | 'none';
 }
 
 export interface FaultFacts extends CauseFacts {
   readonly product: string;
-  /** Path of dqlite's folder. */
+  /** The path of dqlite's data directory. */
   readonly folder: string;
   readonly lasts: Lasts;
 }
 
-/** Milliseconds in which all members learn of a certificate that was added or replaced in the right way. */
-const spreads = 5000;
+/** The time within which all members learn of a certificate that was properly added or replaced. */
+const certificatePropagationMs = 5000;
 
 /**
- * What the files and the log of a member show to be wrong with it; null if nothing. These are causes, so they come
- * before any symptom.
+ * Diagnoses an LXD member from its files and its log: a full disk, a missing or changed address, bad certificates, or a
+ * crash loop. Returns the first fault found, or null. These are root causes, so they take precedence over any symptom.
  */
 export function faultOf(facts: FaultFacts, member: MemberEvidence): MemberFault | null {
   return (
-    ofDisk(facts, member) ??
-    ofAddress(facts, member) ??
-    ofSetting(facts, member) ??
-    ofCertificates(facts, member) ??
-    ofStart(facts, member)
+    detectDiskFault(facts, member) ??
+    detectMissingAddress(facts, member) ??
+    detectChangedAddress(facts, member) ??
+    detectCertificateFault(facts, member) ??
+    detectCrashLoop(facts, member)
   );
 }
 
-function ofDisk({ evidence, folder }: FaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
+function detectDiskFault({ evidence, folder }: FaultFacts, { node, disk }: MemberEvidence): MemberFault | null {
   if (disk === null) return null;
   const quote = logged(
     evidence,
@@ -63,7 +70,7 @@ function ofDisk({ evidence, folder }: FaultFacts, { node, disk }: MemberEvidence
   };
 }
 
-function ofAddress(
+function detectMissingAddress(
   { lab }: FaultFacts,
   { node, address, addressError, isOwnAddress }: MemberEvidence,
 ): MemberFault | null {
@@ -77,7 +84,10 @@ function ofAddress(
   };
 }
 
-function ofSetting({ lab, evidence }: FaultFacts, { node, address, otherSetting }: MemberEvidence): MemberFault | null {
+function detectChangedAddress(
+  { lab, evidence }: FaultFacts,
+  { node, address, otherSetting }: MemberEvidence,
+): MemberFault | null {
   if (otherSetting === null) return null;
   const quote = logged(evidence, () => true, node);
   return {
@@ -89,34 +99,37 @@ function ofSetting({ lab, evidence }: FaultFacts, { node, address, otherSetting 
   };
 }
 
-function ofCertificates(facts: FaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
+function detectCertificateFault(facts: FaultFacts, { node, certificate }: MemberEvidence): MemberFault | null {
   const { lab, evidence, leader, lasts } = facts;
   const fault = (message: string, pattern: RegExp) => {
     const quote = logged(evidence, (text) => pattern.test(text));
     return { cause: 'blocked', effect: 'later', message, ...(quote === null ? {} : { quote }) } as const;
   };
-  const refused = /Invalid client certificate|403 Forbidden/;
+  const refusedPattern = /Invalid client certificate|403 Forbidden/;
   if (certificate !== null && outOfDate(evidence).includes(node)) {
     const [from, to] = [certificate.validFrom, certificate.validTo].map((at) =>
       new Date(at).toISOString().slice(0, 10),
     );
     return {
-      ...fault(`The certificate of ${node} is only valid from ${from} to ${to}`, refused),
+      ...fault(`The certificate of ${node} is only valid from ${from} to ${to}`, refusedPattern),
       ...renewalAdvice(lab, node),
     };
   }
-  if (withOtherCertificate(evidence, leader).includes(node) && lasts(`${node} has another certificate`, spreads))
+  if (
+    withOtherCertificate(evidence, leader).includes(node) &&
+    lasts(`${node} has another certificate`, certificatePropagationMs)
+  )
     return {
       ...fault(`${node} has another cluster certificate than the other members`, /x509: |bad certificate/),
       ...clusterCertificateAdvice(lab, node),
     };
-  const all = untrusted(evidence).filter((one) => lasts(`${one} is not trusted`, spreads));
-  if (!all.includes(node)) return null;
-  const message = `The cluster does not trust the ${plural(all.length, 'certificate', 'certificates')} of ${listed(all)}`;
-  return { ...fault(message, refused), ...trustAdvice(lab) };
+  const untrustedNodes = untrusted(evidence).filter((one) => lasts(`${one} is not trusted`, certificatePropagationMs));
+  if (!untrustedNodes.includes(node)) return null;
+  const message = `The cluster does not trust the ${plural(untrustedNodes.length, 'certificate', 'certificates')} of ${listed(untrustedNodes)}`;
+  return { ...fault(message, refusedPattern), ...trustAdvice(lab) };
 }
 
-function ofStart(facts: FaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
+function detectCrashLoop(facts: FaultFacts, { node, errors, serves }: MemberEvidence): MemberFault | null {
   const line = serves ? null : startError(errors, facts.evidence.now);
   if (line === null) return null;
   return {

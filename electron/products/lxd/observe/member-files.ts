@@ -10,62 +10,63 @@ import { lastLines } from '../../../core/recipes/causes.ts';
 import { recentErrors } from './log-errors.ts';
 import type { LxdSources } from './sources.ts';
 
-/** Milliseconds: between two looks, the same while something is wrong, and for a file. */
-const pace = { look: 5000, troubled: 2000, file: 3000 };
+/** The interval between two polls, the interval while the lab has a problem, and the timeout for reading a file. */
+const timingMs = { interval: 5000, troubledInterval: 2000, file: 3000 };
 
 export interface Certificate {
-  /** SHA-256 in hexadecimal digits, as the trust store has it. */
+  /** The SHA-256 fingerprint in hexadecimal digits, as the trust store has it. */
   readonly fingerprint: string;
   readonly validFrom: Millis;
   readonly validTo: Millis;
 }
 
 /**
- * Bytes. dqlite appends to files `open-N` of this size, which it allocates up to three at a time (src/uv.h and
- * uv_prepare.c of raft).
+ * The size of dqlite's open segments, the files `open-N` to which it appends. It allocates up to three at a time
+ * (src/uv.h and uv_prepare.c of raft).
  */
-const segment = 8 * 1024 * 1024;
+const segmentBytes = 8 * 1024 * 1024;
 
-/** Why dqlite cannot add a file to its folder. It logs nothing about that. */
+/** The reason why dqlite cannot create a file in its data directory. dqlite itself logs nothing about that. */
 interface DiskProblem {
-  /** E.g. `its disk has no free inodes`. */
+  /** The reason, e.g. `its disk has no free inodes`. */
   readonly why: string;
-  /** What helps, for the folder to follow, e.g. `Delete files on the disk with`. */
+  /** The start of the fix, to which the directory is appended, e.g. `Delete files on the disk with`. */
   readonly help: string;
   /**
-   * It has no segment left to append to. Otherwise it goes on until those are full, or until its daemon starts again.
+   * Whether dqlite has no open segment left. Otherwise it keeps writing until those are full, or until its daemon
+   * restarts.
    */
   readonly isStopped: boolean;
 }
 
-/** What the files of a node say about its member. The daemon reports none of it. */
+/** What the files of a node show about its member. The daemon's API reports none of it. */
 export interface FileFacts {
-  /** With which it logs in to other members. Null if there is none. */
+  /** The server certificate, with which the member authenticates to the others. Null if there is none. */
   readonly certificate: Certificate | null;
-  /** The fingerprint of the certificate that it shows to others. Null if there is none. */
+  /** The fingerprint of the cluster certificate, which the member presents to others. Null if there is none. */
   readonly clusterCertificate: string | null;
   readonly disk: DiskProblem | null;
-  /** The recent errors in its log, the newest first. Only read while something is wrong. */
+  /** The recent errors in the daemon's log, the newest first. Only read while the lab has a problem. */
   readonly errors: readonly LogLine[];
-  /** The kernel's error if the node does not have its cluster address. Only tried while something is wrong. */
+  /** The kernel's error if the node does not have its cluster address. Only tested while the lab has a problem. */
   readonly addressError: string | null;
 }
 
 export interface FilesOptions extends SourceOptions {
   readonly sources: LxdSources;
-  /** Its cluster address; null while unknown. */
+  /** Returns the member's cluster address, or null while it is unknown. */
   readonly address: () => string | null;
 }
 
-/** Reads the certificates and the database folder of a node, and its log while the lab has a problem. */
+/** Polls the certificates and the database directory of an LXD node, and also its log while the lab has a problem. */
 export class MemberFiles extends PolledSource {
   #facts: FileFacts | null = null;
   #isTroubled = false;
-  /** The facts include the log. */
+  /** Whether the current facts include the log. */
   #hasLog = false;
-  /** A look is due that begins after now. */
+  /** Whether a new poll is due, because one that is in flight may have missed a change. */
   #isStale = false;
-  /** By path, since parsing costs more than reading. */
+  /** The parsed certificates by path. They are cached because parsing costs more than reading. */
   readonly #parsed = new Map<string, { readonly text: string; readonly certificate: Certificate | null }>();
 
   constructor(private readonly options: FilesOptions) {
@@ -73,12 +74,12 @@ export class MemberFiles extends PolledSource {
     void this.poll();
   }
 
-  /** Null while unknown. */
+  /** The latest facts, or null while they are unknown. */
   get facts(): FileFacts | null {
     return this.open ? this.#facts : null;
   }
 
-  /** The log is needed, and is about to be read. */
+  /** Whether the log is needed but has not been read yet. */
   get isReading(): boolean {
     return this.#isTroubled && !this.#hasLog && this.open;
   }
@@ -90,7 +91,7 @@ export class MemberFiles extends PolledSource {
     this.look();
   }
 
-  /** Something has changed that the files may show. */
+  /** Polls again at once, after a change that the files may show. */
   look(): void {
     this.#isStale = true;
     void this.poll();
@@ -102,11 +103,11 @@ export class MemberFiles extends PolledSource {
     this.#isStale = false;
     try {
       const [certificate, cluster, folder, lines, addressError] = await Promise.all([
-        this.#certificate(sources.certificate),
-        this.#certificate(sources.clusterCertificate),
-        this.#folder(),
+        this.#loadCertificate(sources.certificate),
+        this.#loadCertificate(sources.clusterCertificate),
+        this.#readDatabaseFolder(),
         isTroubled ? lastLines(sockets, node, sources.log) : null,
-        isTroubled ? this.#addressError() : null,
+        isTroubled ? this.#testAddress() : null,
       ]);
       this.#facts = {
         certificate,
@@ -116,7 +117,7 @@ export class MemberFiles extends PolledSource {
         addressError,
       };
     } catch (error) {
-      // The node does not respond, which its daemon's source reports.
+      // The node does not respond. Its `DaemonSource` reports that, so the error is ignored here.
       if (!(error instanceof LabError)) throw error;
     }
     this.#hasLog = isTroubled && this.#isTroubled;
@@ -127,30 +128,30 @@ export class MemberFiles extends PolledSource {
   }
 
   protected pause(): number {
-    return this.isReading || this.#isStale ? 0 : this.#isTroubled ? pace.troubled : pace.look;
+    return this.isReading || this.#isStale ? 0 : this.#isTroubled ? timingMs.troubledInterval : timingMs.interval;
   }
 
-  #folder(): Promise<Folder | null> {
+  #readDatabaseFolder(): Promise<Folder | null> {
     const { sockets, sources } = this.options;
-    return readFolder(sockets, sources.globalDatabase, pace.file * sockets.timeoutFactor);
+    return readFolder(sockets, sources.globalDatabase, timingMs.file * sockets.timeoutFactor);
   }
 
-  async #certificate(path: string): Promise<Certificate | null> {
+  async #loadCertificate(path: string): Promise<Certificate | null> {
     const { sockets } = this.options;
-    const text = (await readFile(sockets, `file:${path}`, pace.file * sockets.timeoutFactor))?.toString() ?? '';
+    const text = (await readFile(sockets, `file:${path}`, timingMs.file * sockets.timeoutFactor))?.toString() ?? '';
     if (this.#parsed.get(path)?.text !== text) this.#parsed.set(path, { text, certificate: readCertificate(text) });
     return this.#parsed.get(path)?.certificate ?? null;
   }
 
   /**
-   * Connects to a port on which nothing listens: a refusal shows that the node has the address, and the daemon logs
-   * nothing.
+   * Tests whether the node has its cluster address, and returns the kernel's error if it does not. It connects to a
+   * port on which nothing listens, so that the daemon logs nothing: a refusal shows that the address exists.
    */
-  async #addressError(): Promise<string | null> {
+  async #testAddress(): Promise<string | null> {
     const host = /^[\d.]+(?=:)/.exec(this.options.address() ?? '')?.[0];
     if (host === undefined) return null;
     try {
-      await readFile(this.options.sockets, `tcp:${host}:1`, pace.file);
+      await readFile(this.options.sockets, `tcp:${host}:1`, timingMs.file);
       return null;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -160,7 +161,7 @@ export class MemberFiles extends PolledSource {
   }
 }
 
-/** Null if the text is no certificate in PEM. */
+/** Parses a certificate in PEM format, or returns null if the text is not one. */
 export function readCertificate(text: string): Certificate | null {
   try {
     const { fingerprint256, validFrom, validTo } = new X509Certificate(text);
@@ -171,13 +172,13 @@ export function readCertificate(text: string): Certificate | null {
   }
 }
 
-/** Null if there is none. */
+/** Returns why dqlite cannot create a segment in this directory, or null if it can. */
 export function diskProblem({ names, freeBytes, freeInodes, refusal }: Folder): DiskProblem | null {
   const isStopped = !names.some((name) => name.startsWith('open-'));
   if (refusal !== null)
     return { why: `its database folder is not writable (${refusal})`, help: 'Allow writes to', isStopped };
   if (freeInodes === 0) return { why: 'its disk has no free inodes', help: 'Delete files on the disk with', isStopped };
-  if (freeBytes >= segment) return null;
+  if (freeBytes >= segmentBytes) return null;
   const why = 'its disk is full (less than 8 MiB free)';
   return { why, help: 'Free at least 32 MiB on the disk with', isStopped };
 }

@@ -30,13 +30,17 @@ import { findLeftovers, lxdWarnings } from './warnings.ts';
 import { dqlite, ports } from '../traits.ts';
 
 /**
- * Watches a lab with LXD or Incus: the daemon and dqlite server of each node, and through one of them the whole
- * cluster.
+ * Starts observing a lab with LXD or Incus: the daemon and the dqlite server of each node, and through one of them the
+ * whole cluster.
  */
 export function watchLxd(lab: ObservedLab, sources: LxdSources): Watch {
   return new LxdWatch(lab, sources);
 }
 
+/**
+ * Owns the sources of an LXD lab. `react` steers them after each change, and `current` combines their state into the
+ * lab's observations.
+ */
 class LxdWatch implements Watch {
   readonly #daemons: NodeSources<DaemonSource>;
   readonly #cluster: ClusterSource;
@@ -44,10 +48,15 @@ class LxdWatch implements Watch {
   readonly #probe: ProbeMembers;
   readonly #unreachable: UnreachablePeers;
   readonly #stuck: StuckMembers<DaemonSource>;
-  /** For problems that count at once if they are there at the first look. */
+  /**
+   * Debouncers for lost votes and leftover Raft servers. A problem that exists at the initial poll is reported at once.
+   */
   readonly #lasting: { readonly votes: Lasting; readonly leftovers: Lasting };
-  /** The leader and the responding members at the last refresh of the cluster. If they change, it is asked again. */
-  #askedFor = '';
+  /**
+   * A key of the leader and the responsive members at the last poll of the cluster. When it changes, the cluster is
+   * polled again.
+   */
+  #lastPollKey = '';
   readonly #leaderless = new Leaderless();
 
   constructor(
@@ -59,15 +68,16 @@ class LxdWatch implements Watch {
       new ClusterSource({
         sources,
         now,
-        members: () => this.#answeringMembers().filter(({ serves }) => serves),
-        steadyMembers: () => this.#answeringMembers().filter(({ hasGlobalDatabase }) => hasGlobalDatabase),
+        members: () => this.#listResponsiveMembers().filter(({ serves }) => serves),
+        steadyMembers: () => this.#listResponsiveMembers().filter(({ hasGlobalDatabase }) => hasGlobalDatabase),
         onChange,
       }),
     );
     this.#unreachable = lab.add(new UnreachablePeers(onChange, () => lab.links.slowest));
     this.#stuck = new StuckMembers({
       now,
-      ask: ({ sockets }, timeout) => askDaemon(sockets, sources.socket, { path: '/1.0/projects', timeout }),
+      ask: ({ sockets }, timeoutMs) =>
+        askDaemon(sockets, sources.socket, { path: '/1.0/projects', timeout: timeoutMs }),
       onChange,
     });
     this.#lasting = { votes: lab.add(new Lasting(onChange)), leftovers: lab.add(new Lasting(onChange)) };
@@ -89,8 +99,9 @@ class LxdWatch implements Watch {
 
   get settled(): boolean {
     return (
-      // A member that has just reported a leader is about to be asked for more.
-      this.#answeringMembers().every(({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.steady) &&
+      // A member that has only just reported a leader is about to be queried for the global database, so wait until it
+      // is steady.
+      this.#listResponsiveMembers().every(({ dqlite }) => dqlite === null || dqlite.leader === null || dqlite.steady) &&
       this.#cluster.members.settled &&
       this.#cluster.contents.settled
     );
@@ -110,14 +121,15 @@ class LxdWatch implements Watch {
     this.#evidence.setTroubled(impairments.size > 0 || this.#lasting.votes.waiting || this.#hasSymptoms(reported));
     this.#leaderless.see(leader !== null, this.lab.now());
     this.#unreachable.watch(leader === null ? null : (this.#daemons.of(leader)?.sockets ?? null));
-    const followers = this.#answeringMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
-    this.#stuck.follow(leader !== null && this.#hanging().length > 0 ? followers : []);
-    const members = this.#answeringMembers().map(
+    const followers = this.#listResponsiveMembers().filter(({ serves, dqlite }) => serves && dqlite?.steady === true);
+    // While a node hangs, test whether the API of the other members is stuck too.
+    this.#stuck.follow(leader !== null && this.#listHangingNodes().length > 0 ? followers : []);
+    const members = this.#listResponsiveMembers().map(
       ({ node, serves, hasGlobalDatabase }) => `${node}${serves ? '' : '-'}${hasGlobalDatabase ? '' : '?'}`,
     );
-    const askedFor = [leader ?? '', ...members].join(' ');
-    if (askedFor !== this.#askedFor) {
-      this.#askedFor = askedFor;
+    const pollKey = [leader ?? '', ...members].join(' ');
+    if (pollKey !== this.#lastPollKey) {
+      this.#lastPollKey = pollKey;
       this.#cluster.members.now();
       this.#cluster.contents.now();
     }
@@ -126,24 +138,24 @@ class LxdWatch implements Watch {
   current(lasts: Lasts): Observations {
     const servers = this.#servers();
     const { reported, impairments, upgrade, database } = this.#assess(servers);
-    const evidence = this.#evidenceOf(servers);
+    const evidence = this.#collectEvidence(servers);
     const probed = this.#probe(database, evidence, quorumOf(reported).leader);
     const { members, contents } = this.#cluster;
     const rows = contents.value?.rows ?? null;
-    const nodeWith = (address: string) => nodeAt(servers, address);
+    const findNode = (address: string) => nodeAt(servers, address);
     const answers = new Map(servers.map(({ node, api }) => [node.node, api] as const));
-    const running = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
-    const forms = this.lab.request.settings['form'] !== false;
+    const servingNodes = servers.filter(({ api }) => api.answers).map(({ node }) => node.node);
+    const formsCluster = this.lab.request.settings['form'] !== false;
     const raft = leaderServerList(servers);
-    const about = {
+    const memberSources = {
       observed: members.observed,
-      raft: raft ?? this.#answeringMembers()[0]?.raft ?? [],
+      raft: raft ?? this.#listResponsiveMembers()[0]?.raft ?? [],
       rows: rows?.nodes ?? [],
       waiting: upgrade?.waiting ?? [],
       sound: reported.replicas
-        .filter(({ node, cut }) => running.includes(node) && cut !== true && !impairments.has(node))
+        .filter(({ node, cut }) => servingNodes.includes(node) && cut !== true && !impairments.has(node))
         .map(({ node }) => node),
-      nodeAt: nodeWith,
+      nodeAt: findNode,
     };
     const entities: EntitiesView | null =
       rows === null
@@ -153,7 +165,7 @@ class LxdWatch implements Watch {
             entities: onNodes(
               readEntities(rows, contents.value?.statuses ?? {}, this.sources.client),
               rows.nodes,
-              nodeWith,
+              findNode,
             ),
           };
     const { failure } = members;
@@ -166,49 +178,55 @@ class LxdWatch implements Watch {
         impairments,
         upgrade,
         leftovers: this.#leftovers(raft),
-        rows: this.#rows(),
+        rows: this.#getMemberRows(),
         members: members.observed.answers ? (members.value ?? []) : null,
-        nodeAt: nodeWith,
-        stuck: { errors: stuck, hanging: this.#hanging() },
+        nodeAt: findNode,
+        stuck: { errors: stuck, hanging: this.#listHangingNodes() },
         apiError: failure === null ? null : { node: failure.node.node, text: failure.text },
         evidence,
-        running: forms ? running : [],
+        running: formsCluster ? servingNodes : [],
       },
       lasts,
     );
-    const isSilent = (node: string | undefined) =>
+    // A warning about an unresponsive API replaces the warnings of the probes for that node.
+    const hasApiWarning = (node: string | undefined) =>
       warnings.some(
         (one) => one.code === 'database/api-silent' || (one.code === 'node/api-silent' && one.node === node),
       );
     return {
       ...(rows === null ? {} : { config: clusterConfig(rows.config) }),
       databases: [probed.database],
-      members: (members.value ?? []).map((member) => memberView(member, about)),
+      members: (members.value ?? []).map((member) => memberView(member, memberSources)),
       entities,
-      services: new Map(running.map((node) => [node, [this.sources.service]])),
-      versions: new Map(running.map((node) => [node, { [this.sources.service]: this.#daemons.of(node)?.version }])),
+      services: new Map(servingNodes.map((node) => [node, [this.sources.service]])),
+      versions: new Map(
+        servingNodes.map((node) => [node, { [this.sources.service]: this.#daemons.of(node)?.version }]),
+      ),
       answers,
-      warnings: [...warnings, ...probed.warnings.filter(({ node }) => !isSilent(node))],
+      warnings: [...warnings, ...probed.warnings.filter(({ node }) => !hasApiWarning(node))],
     };
   }
 
   /**
-   * Members whose daemon responds, the best source first. The leader is better than others, because it gets every
-   * heartbeat. Disconnected members, and those that serve no requests yet, are only used if there is no other.
+   * Returns the members whose daemon responds, the best source first. The leader ranks highest, because it sees every
+   * heartbeat. Disconnected members, and those that serve no requests yet, rank last. Members of a foreign cluster are
+   * left out.
    */
-  #answeringMembers(): readonly DaemonSource[] {
+  #listResponsiveMembers(): readonly DaemonSource[] {
     const foreign = foreignNodes(this.#servers());
-    const all = this.lab.nodes.all.flatMap((node) => {
-      const daemon = this.#answering(node);
+    const ranked = this.lab.nodes.all.flatMap((node) => {
+      const daemon = this.#findResponsiveDaemon(node);
       if (daemon === null || daemon.self === null || foreign.includes(node.node)) return [];
       const isCut = detachedAddresses(node).length > 0;
       return [{ daemon, rank: (daemon.serves ? 0 : 4) + (isCut ? 2 : 0) + (leads(daemon) ? 0 : 1) }];
     });
-    return all.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
+    return ranked.toSorted((a, b) => a.rank - b.rank).map(({ daemon }) => daemon);
   }
 
-  /** Nodes that keep their connections open without responding. */
-  #hanging(): readonly string[] {
+  /**
+   * Returns the nodes that keep their connections open without responding: paused nodes, and those whose daemon hangs.
+   */
+  #listHangingNodes(): readonly string[] {
     const hangs = ({ node, state }: FoundNode) => {
       const daemon = this.#daemons.of(node);
       return (
@@ -218,20 +236,20 @@ class LxdWatch implements Watch {
     return this.lab.nodes.all.filter(hangs).map(({ node }) => node);
   }
 
-  /** The daemon of a node; null if it does not respond. */
-  #answering(node: FoundNode): DaemonSource | null {
+  /** Returns the daemon of a node, or null if it does not respond. */
+  #findResponsiveDaemon(node: FoundNode): DaemonSource | null {
     const daemon = this.#daemons.of(node.node);
     return node.state === 'running' && daemon?.answers === true ? daemon : null;
   }
 
-  #api(node: FoundNode): Observed {
+  #getApiStatus(node: FoundNode): Observed {
     const daemon = this.#daemons.of(node.node);
-    // The database is asked more often, so it notices first that the daemon hangs. It cannot be asked on a disconnected
-    // node.
+    // The dqlite server is polled more often than the API, so it reveals a hang first. It cannot be polled on a
+    // disconnected node.
     const hangs = daemon?.databaseAnswers === false && detachedAddresses(node).length === 0;
     return observedBy(this.sources.service, {
       lastAnswerAt: daemon?.servedAt ?? null,
-      answers: this.#answering(node)?.serves === true && !hangs,
+      answers: this.#findResponsiveDaemon(node)?.serves === true && !hangs,
       asking: this.#daemons.asking(node.node),
     });
   }
@@ -239,29 +257,29 @@ class LxdWatch implements Watch {
   #servers(): readonly Server[] {
     return this.lab.nodes.all.map((node) => {
       const daemon = this.#daemons.of(node.node) ?? null;
-      return { node, api: this.#api(node), daemon };
+      return { node, api: this.#getApiStatus(node), daemon };
     });
   }
 
-  /** Rows of the table `nodes`; null while unknown. */
-  #rows(): readonly Row[] | null {
+  /** Returns the rows of the table `nodes`, or null while they are unknown. */
+  #getMemberRows(): readonly Row[] | null {
     const { value, observed } = this.#cluster.contents;
     return observed.answers ? (value?.rows.nodes ?? null) : null;
   }
 
-  #evidenceOf(servers: readonly Server[]): Evidence {
+  #collectEvidence(servers: readonly Server[]): Evidence {
     const { value, observed } = this.#cluster.contents;
-    const all = this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
+    const evidence = this.#evidence.current(observed.answers ? (value?.rows ?? null) : null, (address) =>
       nodeAt(servers, address),
     );
-    // The certificates of another cluster say nothing about this one.
+    // Leave out members of a foreign cluster, whose certificates are irrelevant to this one.
     const foreign = foreignNodes(servers);
-    return { ...all, members: all.members.filter(({ node }) => !foreign.includes(node)) };
+    return { ...evidence, members: evidence.members.filter(({ node }) => !foreign.includes(node)) };
   }
 
   /**
-   * Whether something that runs does not work, so that the logs may explain it. A node that is switched off needs no
-   * explanation.
+   * Whether something is running but not working, so that the logs should be read for an explanation. A stopped node
+   * needs none.
    */
   #hasSymptoms(reported: DatabaseView): boolean {
     const { state, asking } = quorumOf(reported);
@@ -278,7 +296,7 @@ class LxdWatch implements Watch {
   }
 
   #leftovers(raft: readonly RaftNode[] | null): readonly RaftNode[] {
-    const rows = this.#rows();
+    const rows = this.#getMemberRows();
     const isComplete = raft !== null && rows !== null;
     return this.#lasting.leftovers.round(this.lab.now(), (lasts) => findLeftovers(raft, rows, lasts), { isComplete });
   }
@@ -298,10 +316,10 @@ class LxdWatch implements Watch {
         ...(since === null ? {} : { leaderlessSince: since }),
       },
       servers,
-      rows: this.#rows(),
+      rows: this.#getMemberRows(),
       members: members.observed.answers ? members.value : null,
       unreachable: this.#unreachable.peers,
-      evidence: this.#evidenceOf(servers),
+      evidence: this.#collectEvidence(servers),
       folder: this.sources.globalDatabase,
       lasting: this.#lasting.votes,
       now: this.lab.now(),

@@ -11,32 +11,38 @@ import type { DaemonSource } from './daemon-source.ts';
 import { credibleMembers, type Evidence } from './evidence.ts';
 import type { LxdSources } from './sources.ts';
 
-/** Milliseconds. */
-const linkLimit = 8000;
+/** The timeout for a probe from one follower to another. */
+const linkTimeoutMs = 8000;
 
-/** For every `current()`: adds to the database what requests over the network get. */
+/**
+ * Adds the results of the network probes to the database view, and returns it with their warnings. The watch calls it
+ * for every observation.
+ */
 export type ProbeMembers = (database: DatabaseView, evidence: Evidence, leader: string | null) => Probed;
 
-/** Tries the ways from clients to the voters, and between the followers. */
+/**
+ * Starts the network probes of an LXD lab: test writes from a client to the voters, and connections between the
+ * followers. They only run from nodes whose certificates the cluster accepts.
+ */
 export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: NodeSources<DaemonSource>): ProbeMembers {
-  let credible: readonly string[] = [];
-  let causesFor: (node: string) => ReturnType<typeof knownCauses> = () => [];
+  let nodesWithAcceptedCertificates: readonly string[] = [];
+  let listCauses: (node: string) => ReturnType<typeof knownCauses> = () => [];
   const serves = (node: string) => daemons.of(node)?.serves === true;
   const clients = probeClients(lab, {
     addressOf: ({ node, address }) =>
       serves(node) && address !== null ? clientUrl(daemons.of(node)?.clientAddress ?? null, address) : null,
     attempt: (attempt) => tryWrite(attempt, sources),
-    explain: ({ node, quote, error }) => explain(quote, causesFor(node), error.reason),
-    canRunOn: (node) => credible.includes(node),
+    explain: ({ node, quote, error }) => explain(quote, listCauses(node), error.reason),
+    canRunOn: (node) => nodesWithAcceptedCertificates.includes(node),
   });
   const peers = probePeers(lab, {
     code: 'member/no-link',
     isCheap: false,
-    includes: (node) => credible.includes(node) && serves(node),
+    includes: (node) => nodesWithAcceptedCertificates.includes(node) && serves(node),
     whyBlocked: async ({ address }, sockets) => {
       try {
         await tryToReach(
-          { sockets, address: `https://${address}`, timeout: linkLimit * sockets.timeoutFactor },
+          { sockets, address: `https://${address}`, timeout: linkTimeoutMs * sockets.timeoutFactor },
           sources,
         );
         return null;
@@ -47,8 +53,8 @@ export function probeMembers(lab: ObservedLab, sources: LxdSources, daemons: Nod
     },
   });
   return (database, evidence, leader) => {
-    credible = credibleMembers(evidence, leader);
-    causesFor = (node) => knownCauses({ lab: lab.request.name, evidence, leader }, node);
+    nodesWithAcceptedCertificates = credibleMembers(evidence, leader);
+    listCauses = (node) => knownCauses({ lab: lab.request.name, evidence, leader }, node);
     const probed = clients(database);
     const { databases, warnings } = peers({ databases: [probed.database], warnings: probed.warnings });
     return { database: databases[0] ?? database, warnings };

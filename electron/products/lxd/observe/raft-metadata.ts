@@ -1,7 +1,7 @@
-/** What a dqlite server stores about elections. */
+/** The election state that a dqlite server stores on disk. */
 export interface RaftMetadata {
   readonly term: number;
-  /** Raft id of the server it voted for in this term, e.g. `2`; null if it has not voted. */
+  /** The Raft ID of the server that it voted for in this term, e.g. `2`, or null if it has not voted. */
   readonly vote: string | null;
 }
 
@@ -12,13 +12,13 @@ export interface RaftMetadata {
  * @returns null if neither can be read
  */
 export function readRaftMetadata(files: readonly (Uint8Array | null)[]): RaftMetadata | null {
-  const read = files.flatMap((bytes) => {
+  const parsed = files.flatMap((bytes) => {
     if (bytes?.length !== 32) return [];
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-    const number = (at: number) => view.getBigUint64(at * 8, true);
-    return number(0) === 1n ? [{ version: number(1), term: Number(number(2)), vote: number(3) }] : [];
+    const readField = (index: number) => view.getBigUint64(index * 8, true);
+    return readField(0) === 1n ? [{ version: readField(1), term: Number(readField(2)), vote: readField(3) }] : [];
   });
-  const newest = read.toSorted((a, b) => (a.version < b.version ? 1 : -1))[0];
+  const newest = parsed.toSorted((a, b) => (a.version < b.version ? 1 : -1))[0];
   if (newest === undefined) return null;
   return { term: newest.term, vote: newest.vote === 0n ? null : String(newest.vote) };
 }

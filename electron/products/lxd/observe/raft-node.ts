@@ -4,23 +4,24 @@ import { textOf } from './sql-results.ts';
 /** LXD's names for dqlite's roles, by number (as printed by `lxd cluster show` of LXD 5.0). */
 const roles = ['voter', 'stand-by', 'spare'];
 
-/** A server of the database as one node knows it. */
+/** One server in dqlite's Raft configuration, as a node knows it. */
 export interface RaftNode {
-  /** Raft id as printed, e.g. `7`. */
+  /** The Raft ID in decimal, e.g. `7`. */
   readonly id: string;
-  /** E.g. `172.28.31.12:8443`. */
+  /** The Raft address, e.g. `172.28.31.12:8443`. */
   readonly address: string;
   /** `voter`, `stand-by` or `spare`; `role N` for an unknown number. */
   readonly role: string;
 }
 
-/** LXD's name for a role of dqlite. */
+/** Returns LXD's name for the number of a dqlite role. */
 export function roleName(role: number): string {
   return roles[role] ?? `role ${role}`;
 }
 
 /**
- * Rows of `SELECT * FROM raft_nodes` on the local database: `id|address|role|name`. Empty if the node is not clustered.
+ * Converts the rows of `SELECT * FROM raft_nodes` on the local database (`id|address|role|name`). Returns none if the
+ * node is not clustered.
  */
 export function readRaftNodes(rows: readonly Row[]): readonly RaftNode[] {
   return rows
@@ -33,7 +34,7 @@ export function readRaftNodes(rows: readonly Row[]): readonly RaftNode[] {
 }
 
 /**
- * Lines of `sqlite3 -readonly -separator '|' local.db 'SELECT id, address, role FROM
+ * Parses the output of `sqlite3 -readonly -separator '|' local.db 'SELECT id, address, role FROM
  * raft_nodes'`, e.g. `1|172.28.31.11:8443|0`.
  */
 export function readRaftLines(printed: string): readonly RaftNode[] {

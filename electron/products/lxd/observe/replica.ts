@@ -7,42 +7,45 @@ import type { RaftNode } from './raft-node.ts';
 import type { RaftMetadata } from './raft-metadata.ts';
 
 /**
- * A server that is no member any more. `removed`: the node still has its old copy of the database, but the cluster does
- * not count it. `leftover`: Raft still counts it.
+ * The state of a server that is not a member any more. `removed`: the node still has its old replica, but Raft does not
+ * count it. `leftover`: Raft still counts it.
  */
 export type FormerMember = 'removed' | 'leftover';
 
-/** Our own words, because LXD has none. */
+/** The status texts for former members. They are Quorate's own, because LXD has none. */
 const statuses: Readonly<Record<FormerMember, string>> = {
   removed: 'was removed from the cluster',
   leftover: 'counts in Raft, but is not a member',
 };
 
-/** Everything that is known about the database on one node. */
+/** Everything that is known about the dqlite replica on one node. */
 export interface ReplicaFacts {
   readonly node: string;
-  /** According to the engine. */
+  /** The node's state according to the engine. */
   readonly state: NodeState;
-  /** Addresses on networks that the engine has disconnected the node from. */
+  /** The node's addresses on networks from which the engine has disconnected it. */
   readonly detached: readonly string[];
   readonly answers: boolean;
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** Servers that the node itself knows; empty if it is not clustered, null while unknown. */
+  /** The Raft servers that the node itself knows; empty if it is not clustered, null while unknown. */
   readonly raft: readonly RaftNode[] | null;
-  /** Its row in the leader's list, or without a leader in its own. */
+  /** The node's entry in the leader's list of servers, or in its own list if the leader has none for it. */
   readonly self: RaftNode | null;
   readonly dqlite: DqliteStatus | null;
   readonly metadata: RaftMetadata | null;
-  /** Not set for a member. */
+  /** Only set if the node is a former member. */
   readonly former?: FormerMember;
-  /** LXD has a row for it, but its join is not complete. */
+  /** Whether LXD has a row for the node although its join is not complete. */
   readonly pending: boolean;
-  /** Node of the lab that has this Raft address. */
+  /** Returns the lab node that has this Raft address, or null. */
   readonly nodeAt: (address: string) => string | null;
 }
 
-/** The replica on one node. While the node does not respond, the facts stay what they were, and `kind` says why. */
+/**
+ * Builds the view of the dqlite replica on one node. While the node does not respond, the view keeps the last known
+ * facts, and its `kind` shows the node's state.
+ */
 export function replicaOf(facts: ReplicaFacts): Replica {
   const { node, answers, raft, self, dqlite, metadata, detached, former } = facts;
   const leads = dqlite === null || self === null ? null : dqlite.leader === self.address;
@@ -51,7 +54,7 @@ export function replicaOf(facts: ReplicaFacts): Replica {
   const isCut = self !== null && detached.includes(hostOf(self.address));
   return replicaWith({
     node,
-    kind: kindOf(facts, leads === true),
+    kind: classifyReplica(facts, leads === true),
     role: former ?? (leads === true ? 'leader' : (self?.role ?? null)),
     status: former === undefined ? null : statuses[former],
     leads,
@@ -70,7 +73,7 @@ export function replicaOf(facts: ReplicaFacts): Replica {
   });
 }
 
-function kindOf({ state, answers, raft, self, pending, former }: ReplicaFacts, leads: boolean): ReplicaKind {
+function classifyReplica({ state, answers, raft, self, pending, former }: ReplicaFacts, leads: boolean): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';

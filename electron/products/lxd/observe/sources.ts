@@ -3,8 +3,8 @@ import type { LogFile } from '../../../core/recipes/log-file.ts';
 import { logOf } from '../logs.ts';
 
 /**
- * Paths and names in a node. They are everything in which LXD and Incus differ here, and are the same on all nodes of a
- * lab.
+ * The paths and names that the observer needs inside an LXD or Incus node. They are all that differs between the two
+ * products for observation, and are the same on all nodes of a lab.
  */
 export interface LxdSources {
   readonly database: Pick<DatabaseView, 'id' | 'title' | 'short'>;
@@ -14,18 +14,18 @@ export interface LxdSources {
   readonly service: string;
   /** The administrator's command, e.g. `lxd` or `incus admin`. */
   readonly admin: string;
-  /** The users' command, e.g. `lxc`. */
+  /** The client command, e.g. `lxc`. */
   readonly client: string;
   /** Path of the daemon's unix socket. */
   readonly socket: string;
-  /** Path of the node's own SQLite database. */
+  /** The path of the node's local SQLite database. */
   readonly localDatabase: string;
-  /** Folder of dqlite's files. */
+  /** dqlite's data directory, which holds the global database. */
   readonly globalDatabase: string;
-  /** Paths of the certificate and the key that this server uses for connections to other members. */
+  /** The paths of the server certificate and its key, with which the member authenticates to other members. */
   readonly certificate: string;
   readonly key: string;
-  /** Path of the certificate that all members show to their clients and to each other. */
+  /** The path of the cluster certificate, which all members present to their clients and to each other. */
   readonly clusterCertificate: string;
   readonly clusterKey: string;
   readonly log: LogFile;
@@ -39,7 +39,7 @@ export const lxdSources: LxdSources = {
   admin: 'lxd',
   client: 'lxc',
   log: logOf('lxd'),
-  ...pathsIn('/var/lib/lxd'),
+  ...getDataPaths('/var/lib/lxd'),
 };
 
 /** Incus 6 of Debian 13. */
@@ -50,10 +50,10 @@ export const incusSources: LxdSources = {
   admin: 'incus admin',
   client: 'incus',
   log: logOf('incus'),
-  ...pathsIn('/var/lib/incus'),
+  ...getDataPaths('/var/lib/incus'),
 };
 
-function pathsIn(folder: string) {
+function getDataPaths(folder: string) {
   return {
     socket: `${folder}/unix.socket`,
     localDatabase: `${folder}/database/local.db`,

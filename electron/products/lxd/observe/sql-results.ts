@@ -1,38 +1,39 @@
 import { LabError } from '../../../../shared/errors.ts';
 
-/** A row, by column. Columns that the database does not have are missing. */
+/** A row of an SQL result, by column name. Columns that the database does not have are missing. */
 export type Row = Readonly<Record<string, string | number | null>>;
 
 /**
- * Rows of each statement of a `POST /internal/sql` (what `lxd sql` sends), in the order of the statements.
+ * Parses the response to `POST /internal/sql` (what `lxd sql` sends) into the rows of each statement, in the order of
+ * the statements.
  * @param metadata e.g. `{"Results": [{"type": "select", "columns": ["id", "name"], "rows": [[1, "node-1"]],
  *   "rows_affected": 0}]}`; `rows` is null if there are none
  * @throws LabError 'source/unreadable'
  */
 export function readResults(metadata: unknown): readonly (readonly Row[])[] {
   const results = typeof metadata === 'object' && metadata !== null && 'Results' in metadata ? metadata.Results : null;
-  if (!Array.isArray(results)) throw unreadable(metadata);
+  if (!Array.isArray(results)) throw createFormatError(metadata);
   return results.map((result: unknown) => {
-    if (typeof result !== 'object' || result === null) throw unreadable(metadata);
+    if (typeof result !== 'object' || result === null) throw createFormatError(metadata);
     const { columns, rows } = result as { columns?: unknown; rows?: unknown };
-    if (!Array.isArray(columns) || (rows !== null && !Array.isArray(rows))) throw unreadable(metadata);
+    if (!Array.isArray(columns) || (rows !== null && !Array.isArray(rows))) throw createFormatError(metadata);
     return (rows ?? []).map((row: unknown) => {
-      if (!Array.isArray(row)) throw unreadable(metadata);
-      return Object.fromEntries(columns.map((column, at) => [String(column), valueOf(row[at])]));
+      if (!Array.isArray(row)) throw createFormatError(metadata);
+      return Object.fromEntries(columns.map((column, index) => [String(column), toCellValue(row[index])]));
     });
   });
 }
 
-/** A cell as text; '' for NULL. */
+/** Returns a cell as text, or an empty string for NULL. */
 export function textOf(row: Row, column: string): string {
   return String(row[column] ?? '');
 }
 
-function valueOf(cell: unknown): string | number | null {
+function toCellValue(cell: unknown): string | number | null {
   return typeof cell === 'string' || typeof cell === 'number' ? cell : null;
 }
 
-function unreadable(metadata: unknown): LabError {
+function createFormatError(metadata: unknown): LabError {
   return new LabError('source/unreadable', 'The response to an SQL query has an unknown format.', {
     detail: JSON.stringify(metadata),
   });

@@ -1,7 +1,7 @@
 import type { Millis } from '../../../../shared/model/observed.ts';
 import { ClusterQuery } from './cluster-query.ts';
 
-const pace = { every: 3000, calm: 3000, answer: 4000, retry: 1000 };
+const timing = { every: 3000, calm: 3000, answer: 4000, retry: 1000 };
 
 export interface StuckOptions<N> {
   readonly now: () => Millis;
@@ -11,20 +11,21 @@ export interface StuckOptions<N> {
 }
 
 /**
- * Finds members that vote, but serve no requests. A daemon has a single connection to the leader. If the leader hangs,
- * that connection can stay blocked long after the election of another (seen with LXD 5.0.2: "Failed to begin
- * transaction: context deadline exceeded").
+ * Detects LXD members that vote but serve no requests, by polling each with a request that needs the global database. A
+ * daemon has a single connection to the leader. If the leader hangs, that connection can stay blocked long after
+ * another has been elected (seen with LXD 5.0.2: "Failed to begin transaction: context deadline exceeded").
  */
 export class StuckMembers<N> {
   readonly #queries = new Map<N, ClusterQuery<N, unknown>>();
 
   constructor(private readonly options: StuckOptions<N>) {}
 
+  /** The members whose last request failed. */
   get nodes(): readonly N[] {
     return [...this.#queries].filter(([, { settled, observed }]) => settled && !observed.answers).map(([node]) => node);
   }
 
-  /** What the last request to this member ended with. */
+  /** Returns the error of the last request to this member, or null if it succeeded. */
   errorOf(node: N): string | null {
     return this.#queries.get(node)?.failure?.text ?? null;
   }
@@ -33,7 +34,7 @@ export class StuckMembers<N> {
     return [...this.#queries.values()].some(({ settled }) => !settled);
   }
 
-  /** Asks exactly these nodes from now on. */
+  /** Sets the nodes to poll, and stops polling all others. */
   follow(nodes: readonly N[]): void {
     for (const [node, query] of this.#queries) {
       if (nodes.includes(node)) continue;
@@ -41,7 +42,7 @@ export class StuckMembers<N> {
       this.#queries.delete(node);
     }
     for (const node of nodes.filter((one) => !this.#queries.has(one))) {
-      const query = new ClusterQuery({ ...this.options, source: 'API', pace, nodes: () => [node] });
+      const query = new ClusterQuery({ ...this.options, source: 'API', pace: timing, nodes: () => [node] });
       this.#queries.set(node, query);
       query.now();
     }

@@ -3,39 +3,40 @@ import type { NodeSockets } from '../../../engines/nodes/node-sockets.ts';
 import { nodeTimers, untilBeat } from '../../../lib/node-timers.ts';
 
 /**
- * Milliseconds: between two looks, after a look with a segment that was sent twice, and for a response. dqlite's leader
- * sends something every 500 ms, so together with {@link resent} a broken connection is noticed in less than 2 s.
+ * The interval between two polls, the shorter one after a poll that saw a retransmission, and the timeout for a poll.
+ * dqlite's leader sends something every 500 ms, so with {@link retransmissionLimits} a broken connection is detected in
+ * less than 2 s.
  */
-const pace = { look: 500, soon: 200, answer: 1000 };
+const timingMs = { interval: 500, shortInterval: 200, timeout: 1000 };
 
 /**
- * Number of times in a row that TCP has to send something again before the peer counts as unreachable: about 0.8 s on
- * an established connection, and 1 s on a new one.
+ * The number of consecutive TCP retransmissions after which a peer counts as unreachable: about 0.8 s on an established
+ * connection, and 1 s on a new one.
  */
-const resent = { established: 2, connecting: 1 } as const;
+const retransmissionLimits = { established: 2, connecting: 1 } as const;
 
 /**
- * How many more times TCP sends something over slow links that work. It waits 200 ms at first, and then twice as long
- * each time.
+ * Returns how many more retransmissions to tolerate on links that are slow but work. TCP's retransmission timeout
+ * starts at 200 ms and doubles each time.
  */
-const resentIfSlow = (linkDelay: number): number =>
-  linkDelay === 0 ? 0 : 1 + Math.floor(Math.log2(1 + linkDelay / 200));
+const countExtraRetransmissions = (linkDelayMs: number): number =>
+  linkDelayMs === 0 ? 0 : 1 + Math.floor(Math.log2(1 + linkDelayMs / 200));
 
 /** A TCP connection that a node has opened. */
 export interface Connection {
-  /** Local address and port as printed, which identify the connection together with `peer`. */
+  /** The local address and port as printed. Together with `peer`, they identify the connection. */
   readonly local: string;
-  /** E.g. `172.28.31.12:8443`. */
+  /** The remote address, e.g. `172.28.31.12:8443`. */
   readonly peer: string;
   readonly established: boolean;
-  /** How often the oldest segment without an acknowledgement was sent again. */
+  /** How often the oldest unacknowledged segment was retransmitted. */
   readonly resent: number;
 }
 
 /**
- * Reads `/proc/net/tcp` (Documentation/networking/proc_net_tcp.rst of Linux), e.g. `1: 0B1F1CAC:A3C2 0C1F1CAC:20FB 01
+ * Parses `/proc/net/tcp` (Documentation/networking/proc_net_tcp.rst of Linux), e.g. `1: 0B1F1CAC:A3C2 0C1F1CAC:20FB 01
  * 000001F4:00000000 01:00000021 00000003 …`: local address, peer, state (`01` established, `02` connecting), queues,
- * timer, retransmissions. Numbers are hexadecimal, addresses in host order.
+ * timer, retransmissions. Numbers are hexadecimal, and addresses in host byte order.
  */
 export function readConnections(text: string): readonly Connection[] {
   return text.split('\n').flatMap((line) => {
@@ -49,29 +50,35 @@ export function readConnections(text: string): readonly Connection[] {
 }
 
 /**
- * Decides from repeated looks at the connections of a node which peers it cannot reach. A connection to a peer that was
- * restarted may fail for a while after new ones work, so the newest information counts.
+ * Decides from successive polls of a node's TCP connections which peers it cannot reach. An old connection to a
+ * restarted peer may keep failing after new ones work, so the connection that changed its state last decides.
  */
 export class Reachability {
-  #look = 0;
-  /** By connection: whether it works, and since which look. */
+  #pollNumber = 0;
+  /** By connection: whether it works, and the number of the poll since which that has been so. */
   #known = new Map<string, { readonly works: boolean; readonly since: number }>();
-  /** By peer: the look since which it is unreachable. */
+  /** By peer: the number of the poll since which it has been unreachable. */
   #unreachable = new Map<string, number>();
 
-  /** Peers that the node cannot reach. @param linkDelay see `KnownLinks.slowest` */
-  look(connections: readonly Connection[], linkDelay = 0): ReadonlySet<string> {
-    this.#look++;
+  /**
+   * Takes the connections of the next poll, and returns the peers that the node cannot reach.
+   * @param linkDelayMs see `KnownLinks.slowest`
+   */
+  look(connections: readonly Connection[], linkDelayMs = 0): ReadonlySet<string> {
+    this.#pollNumber++;
     const known = new Map<string, { works: boolean; since: number }>();
     const newest = new Map<string, { works: number; fails: number }>();
-    for (const { local, peer, established, resent: times } of connections) {
-      const fails = times >= (established ? resent.established : resent.connecting) + resentIfSlow(linkDelay);
-      const works = established && times === 0;
+    for (const { local, peer, established, resent: retransmitCount } of connections) {
+      const fails =
+        retransmitCount >=
+        (established ? retransmissionLimits.established : retransmissionLimits.connecting) +
+          countExtraRetransmissions(linkDelayMs);
+      const works = established && retransmitCount === 0;
       const key = `${local} ${peer}`;
-      const before = this.#known.get(key);
-      const since = before?.works === works ? before.since : this.#look;
+      const previous = this.#known.get(key);
+      const since = previous?.works === works ? previous.since : this.#pollNumber;
       if (!works && !fails) {
-        if (before !== undefined) known.set(key, before);
+        if (previous !== undefined) known.set(key, previous);
         continue;
       }
       known.set(key, { works, since });
@@ -82,7 +89,7 @@ export class Reachability {
     }
     this.#known = known;
     for (const [peer, { works, fails }] of newest) {
-      // In the first look nobody knows which connection is newer.
+      // A tie counts as unreachable, except in the initial poll, where it is unknown which connection is newer.
       if (fails > works || (fails === works && fails > 1)) this.#unreachable.set(peer, fails);
       else if (works > (this.#unreachable.get(peer) ?? 0)) this.#unreachable.delete(peer);
     }
@@ -91,8 +98,9 @@ export class Reachability {
 }
 
 /**
- * The members that do not acknowledge what the leader sends, according to the kernel of the leader's node. dqlite's
- * followers notice a broken connection only after an election timeout of 3 to 6 s, and the leader tells nobody.
+ * Tracks the members that do not acknowledge what the dqlite leader sends, by polling the TCP connections of the
+ * leader's node. dqlite itself is of no help: followers notice a broken connection only after an election timeout of 3
+ * to 6 s, and the leader does not report one.
  */
 export class UnreachablePeers {
   #sockets: NodeSockets | null = null;
@@ -105,28 +113,28 @@ export class UnreachablePeers {
     private readonly linkDelay: () => number,
   ) {}
 
-  /** Addresses of the members, e.g. `172.28.31.12:8443`. */
+  /** The addresses of the unreachable members, e.g. `172.28.31.12:8443`. */
   get peers(): ReadonlySet<string> {
     return this.#peers;
   }
 
-  /** @param sockets of the node that leads; null while none does */
+  /** Switches to another leader. @param sockets the sockets of the leader's node, or null while there is no leader */
   watch(sockets: NodeSockets | null): void {
     if (sockets === this.#sockets) return;
     this.#stop();
     this.#sockets = sockets;
     this.#reachability = new Reachability();
     this.#peers = new Set();
-    if (sockets !== null) void this.#look(sockets);
+    if (sockets !== null) void this.#poll(sockets);
   }
 
   close(): void {
     this.watch(null);
   }
 
-  async #look(sockets: NodeSockets): Promise<void> {
+  async #poll(sockets: NodeSockets): Promise<void> {
     const stream = sockets.stream('file:/proc/net/tcp');
-    const stopTimer = nodeTimers.after(pace.answer, () => stream.destroy());
+    const stopTimer = nodeTimers.after(timingMs.timeout, () => stream.destroy());
     this.#stop = () => {
       stopTimer();
       stream.destroy();
@@ -135,15 +143,18 @@ export class UnreachablePeers {
     try {
       connections = readConnections((await buffer(stream)).toString('latin1'));
     } catch {
-      // The node does not respond, which other sources report.
+      // The node does not respond. Other sources report that, so the error is ignored here.
     }
     if (sockets !== this.#sockets) return;
     this.#stop();
-    const soon = connections?.some((one) => one.established && one.resent === 1) === true;
-    this.#stop = nodeTimers.after(soon ? pace.soon : untilBeat(pace.look), () => void this.#look(sockets));
+    const hasRetransmission = connections?.some((one) => one.established && one.resent === 1) === true;
+    this.#stop = nodeTimers.after(
+      hasRetransmission ? timingMs.shortInterval : untilBeat(timingMs.interval),
+      () => void this.#poll(sockets),
+    );
     if (connections === null) return;
-    const before = [...this.#peers].join();
+    const previousPeers = [...this.#peers].join();
     this.#peers = this.#reachability.look(connections, this.linkDelay());
-    if ([...this.#peers].join() !== before) this.onChange();
+    if ([...this.#peers].join() !== previousPeers) this.onChange();
   }
 }

@@ -25,39 +25,41 @@ import type { LxdSources } from './sources.ts';
 import { textOf, type Row } from './sql-results.ts';
 
 /**
- * Milliseconds after which a condition is a problem. Members join and leave in several steps, and a join takes 1 to 3 s
- * (up to 10 s on a busy machine).
+ * How long each condition must persist before it causes a warning. Members join and leave in several steps, and a join
+ * takes 1 to 3 s (up to 10 s on a busy machine).
  */
-const delays = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
+const debounceMs = { leftover: 5000, pending: 15_000, member: 5000, silent: 3000 };
 
 export interface WarningFacts {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for the commands in the advice. */
   readonly lab: string;
   readonly sources: LxdSources;
-  /** As its servers report it. */
+  /** The database as its servers report it. */
   readonly database: DatabaseView;
-  /** Why servers that respond cannot vote, by node. */
+  /** The reason why a server that responds cannot vote, by node. */
   readonly impairments: ReadonlyMap<string, Impairment>;
-  /** Null if nobody waits for an upgrade. */
+  /** The rolling upgrade in progress, or null. */
   readonly upgrade: RollingUpgrade | null;
-  /** See {@link findLeftovers}. */
+  /** The Raft servers that are not members, see {@link findLeftovers}. */
   readonly leftovers: readonly RaftNode[];
-  /** Rows of the table `nodes`; null while unknown. */
+  /** The rows of the table `nodes`, or null while they are unknown. */
   readonly rows: readonly Row[] | null;
-  /** LXD's list of members; null while unknown. */
+  /** LXD's member list, or null while it is unknown. */
   readonly members: readonly ClusterMember[] | null;
-  /** Node of the lab that has this address. */
+  /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
   /** Nodes whose daemon responds. */
   readonly running: readonly string[];
-  /** The errors of members whose requests get no response while other nodes hang. */
+  /** The errors of members whose API is stuck, and the hanging nodes that they may be waiting for. */
   readonly stuck?: { readonly errors: readonly Quote[]; readonly hanging: readonly string[] };
-  /** What the last request for the list of members ended with, if it failed. */
+  /** The error of the last request for the member list, or null if it succeeded. */
   readonly apiError: Quote | null;
   readonly evidence: Evidence;
 }
 
-/** The warnings of a lab. */
+/**
+ * Returns all warnings about an LXD or Incus lab. `lasts` debounces conditions that occur briefly in normal operation.
+ */
 export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return [
     ...quorumWarning(facts),
@@ -65,35 +67,35 @@ export function lxdWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning
     ...impairmentWarnings(facts),
     ...domainWarning(facts),
     ...disagreement(facts.database, lasts),
-    ...silentApi(facts, lasts),
+    ...apiUnresponsiveWarnings(facts, lasts),
     ...stuckWarnings(facts),
     ...removedWarnings(facts),
-    ...nonMembers(facts, lasts),
+    ...nonMemberWarnings(facts, lasts),
     ...leftoverWarnings(facts),
-    ...pending(facts, lasts),
+    ...pendingJoinWarnings(facts, lasts),
     ...clockWarnings(facts),
   ];
 }
 
 /**
- * dqlite elects a leader within seconds, but LXD may keep its connection to one that vanished (30 to 40 s were
- * measured).
+ * Warns if no API responds although there is a leader. dqlite elects a new leader within seconds, but LXD may keep its
+ * connection to one that has vanished (30 to 40 s were measured).
  */
-function silentApi(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+function apiUnresponsiveWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { database, members, sources, upgrade } = facts;
   const { leader } = quorumOf(database);
-  if (leader === null || members !== null || upgrade !== null || !lasts('silent', delays.silent)) return [];
+  if (leader === null || members !== null || upgrade !== null || !lasts('silent', debounceMs.silent)) return [];
   return [
     {
       code: 'database/api-silent',
       message: `${sources.product}'s API does not respond, although ${leader} leads the database.`,
-      ...silenceAdvice(facts, leader),
+      ...adviseOnUnresponsiveApi(facts, leader),
       database: database.id,
     },
   ];
 }
 
-function silenceAdvice({ lab, database, evidence, apiError }: WarningFacts, leader: string): Advice {
+function adviseOnUnresponsiveApi({ lab, database, evidence, apiError }: WarningFacts, leader: string): Advice {
   const quote = logged(evidence, (text) => /transaction|database/i.test(text)) ?? apiError;
   const hasVanished = database.replicas.some(({ answers, cut, kind }) => kind !== 'none' && (!answers || cut === true));
   if (!hasVanished) return explain(quote, knownCauses({ lab, evidence, leader }, quote?.node ?? leader));
@@ -104,8 +106,8 @@ function silenceAdvice({ lab, database, evidence, apiError }: WarningFacts, lead
 }
 
 /**
- * A member compares its clock with the time in each heartbeat, and allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and
- * Incus 6.0).
+ * Warns of clock skew that a member has reported. Each member compares its clock with the time in every heartbeat, and
+ * allows 5 s (`nodeHeartbeatHandler` of LXD 5.0 and Incus 6.0).
  */
 function clockWarnings({ evidence, sources }: WarningFacts): readonly Warning[] {
   return evidence.reports
@@ -119,20 +121,21 @@ function clockWarnings({ evidence, sources }: WarningFacts): readonly Warning[] 
     }));
 }
 
-function nonMembers(
+/** Warns of each running node that is not in the member list. */
+function nonMemberWarnings(
   { lab, members, running, sources, database, nodeAt }: WarningFacts,
   lasts: Lasts,
 ): readonly Warning[] {
   if (members === null) return [];
-  const known = new Set([
+  const accountedFor = new Set([
     ...members.map(({ address }) => nodeAt(address)),
-    // These have their own warnings.
+    // Removed, leftover and foreign nodes have their own warnings.
     ...database.replicas
       .filter(({ role, foreign }) => role === 'removed' || role === 'leftover' || foreign === true)
       .map(({ node }) => node),
   ]);
   return running
-    .filter((node) => !known.has(node) && lasts(`member ${node}`, delays.member))
+    .filter((node) => !accountedFor.has(node) && lasts(`member ${node}`, debounceMs.member))
     .map((node) => ({
       code: 'node/not-a-member',
       message: `${node} is running, but is not a member of the ${sources.product} cluster.`,
@@ -142,8 +145,9 @@ function nonMembers(
 }
 
 /**
- * Servers of the database that are no members. They still count for the majority, but nobody will start them.
- * @param raft the servers according to the leader; null if there is none
+ * Returns the leftovers: Raft servers that are not cluster members. They still count towards the majority, but nobody
+ * will start them.
+ * @param raft the servers according to the leader, or null if there is none
  */
 export function findLeftovers(
   raft: readonly RaftNode[] | null,
@@ -152,7 +156,9 @@ export function findLeftovers(
 ): readonly RaftNode[] {
   if (raft === null || rows === null) return [];
   const addresses = rows.map((row) => textOf(row, 'address'));
-  return raft.filter(({ address }) => !addresses.includes(address) && lasts(`leftover ${address}`, delays.leftover));
+  return raft.filter(
+    ({ address }) => !addresses.includes(address) && lasts(`leftover ${address}`, debounceMs.leftover),
+  );
 }
 
 function leftoverWarnings({ lab, leftovers, nodeAt, database }: WarningFacts): readonly Warning[] {
@@ -168,12 +174,15 @@ function leftoverWarnings({ lab, leftovers, nodeAt, database }: WarningFacts): r
   });
 }
 
-/** A join begins with a row in state 1 of the table `nodes`. No list of members shows it. */
-function pending({ rows, sources }: WarningFacts, lasts: Lasts): readonly Warning[] {
+/**
+ * Warns of joins that have not finished. A join begins with a row in state 1 (pending) of the table `nodes`, which no
+ * member list shows.
+ */
+function pendingJoinWarnings({ rows, sources }: WarningFacts, lasts: Lasts): readonly Warning[] {
   return (rows ?? [])
     .filter((row) => row['state'] === 1)
     .map((row) => textOf(row, 'name'))
-    .filter((name) => lasts(`pending ${name}`, delays.pending))
+    .filter((name) => lasts(`pending ${name}`, debounceMs.pending))
     .map((name) => ({
       code: 'member/pending',
       message: `${name} has not finished joining. ${sources.product} keeps a row for it that no list shows and no command removes.`,
@@ -182,7 +191,10 @@ function pending({ rows, sources }: WarningFacts, lasts: Lasts): readonly Warnin
     }));
 }
 
-/** If no member responds, there is one warning for all. */
+/**
+ * Warns of each member whose API hangs. If no member responds at all, `apiUnresponsiveWarnings` gives one warning for
+ * all instead.
+ */
 function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warning[] {
   if (stuck === undefined || members === null) return [];
   return stuck.errors.map((quote) => ({
@@ -197,13 +209,15 @@ function stuckWarnings({ stuck, members, sources }: WarningFacts): readonly Warn
 
 const wasRemoved = ({ role }: DatabaseView['replicas'][number]) => role === 'removed';
 
-/** All members of an upgrade have the same message, which is needed only once. */
-function impairmentWarnings({ database, impairments: all }: WarningFacts): readonly Warning[] {
-  const warnings = impairments(withImpairments(database, all, false));
-  return warnings.filter(({ message }, at) => warnings.findIndex((one) => one.message === message) === at);
+/**
+ * Warns of impaired members. Duplicates are removed, because all members in a rolling upgrade have the same message.
+ */
+function impairmentWarnings({ database, impairments: faults }: WarningFacts): readonly Warning[] {
+  const warnings = impairments(withImpairments(database, faults, false));
+  return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
-/** A member that was removed by force while it was down starts again with its old copy of the database. */
+/** Warns of members that were removed by force while they were down, and have started again with their old replica. */
 function removedWarnings({ lab, sources, database }: WarningFacts): readonly Warning[] {
   return database.replicas.filter(wasRemoved).map(({ node }) => ({
     code: 'node/removed',
@@ -217,9 +231,9 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
   const quorum = quorumOf(database);
   if (quorum.state !== 'lost') return [];
   const verb = quorum.answering === 1 ? 'responds' : 'respond';
-  const fix = waysBack(database, quorum, faults);
+  const fix = describeVoterRepairs(database, quorum, faults);
   const quote = logged(evidence, (text) => /leader|transaction|global database/i.test(text), ...quorum.voting);
-  const survivor = survivorOf(database, quorum);
+  const survivor = chooseSurvivor(database, quorum);
   const recover =
     survivor === null ? null : advise(lab, 'If they are lost for good', actionRemedy('recover-quorum', survivor));
   return [
@@ -237,10 +251,10 @@ function quorumWarning({ lab, database, sources, impairments: faults, evidence }
 }
 
 /**
- * How to bring back the missing voters. Restarting a node is not among them: it only helps with causes that have their
- * own warning.
+ * Describes how to bring back each missing voter. Restarting a node is not suggested, because it only helps with causes
+ * that have their own warning.
  */
-function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['impairments']): string {
+function describeVoterRepairs(database: DatabaseView, quorum: Quorum, faults: WarningFacts['impairments']): string {
   return database.replicas
     .filter(({ node }) => quorum.members.includes(node) && !quorum.voting.includes(node))
     .map(({ node, kind, answers }) => {
@@ -248,18 +262,19 @@ function waysBack(database: DatabaseView, quorum: Quorum, faults: WarningFacts['
       if (kind === 'unknown' && !answers) return `Start the daemon of ${node}`;
       return remedies(database, { ...quorum, members: [node] });
     })
-    .filter((words) => words !== '')
+    .filter((text) => text !== '')
     .join(' · ');
 }
 
 /**
- * The member to recover with: the voter, or else the stand-by, that knows the newest term. The action itself compares
- * the copies. Null while a missing voter still responds, since it may have newer writes.
+ * Chooses the member to suggest for a quorum recovery: the voter, or else the stand-by, with the newest term. The
+ * recovery action compares the replicas itself. Returns null while a voter that does not count still responds, because
+ * it may have newer writes.
  */
-function survivorOf({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
+function chooseSurvivor({ replicas }: DatabaseView, { members, voting }: Quorum): string | null {
   const responding = replicas.filter(({ node, answers }) => answers && members.includes(node));
   if (responding.some(({ node }) => !voting.includes(node))) return null;
-  const copies =
+  const candidates =
     responding.length > 0 ? responding : replicas.filter(({ kind, answers }) => answers && kind === 'standby');
-  return copies.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
+  return candidates.toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))[0]?.node ?? null;
 }

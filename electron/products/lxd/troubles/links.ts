@@ -2,7 +2,10 @@ import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import type { Dialect } from '../dialect.ts';
 
-/** Partitions and slow links, and what the actions do then. */
+/**
+ * Returns the troubles with partitions and slow links in an LXD or Incus cluster, each with its expected headline and
+ * the expected outcome of further actions.
+ */
 export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
   exactTrouble({
     name: 'followers-cut',
@@ -26,7 +29,8 @@ export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
     title: 'The leader receives no packets',
     stage: [
       { ...cutLinks('followers', 'leader'), oneWay: true },
-      // After the election, the API of each follower can hang for some seconds more, and Quorate rightly warns of that.
+      // Wait for a successful write: after the election, the API of each follower can hang for some more seconds, which
+      // Quorate correctly warns about.
       { on: 'followers', run: `until timeout 8 ${client} profile create "ready-$RANDOM"; do sleep 1; done` },
     ],
     headline: 'Cannot lose another node',
@@ -34,8 +38,8 @@ export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
     stableMs: 24_000,
     sequel: [{ on: 'leader', do: 'evacuate', refused: 'keep it from a quorum' }],
   }),
-  // A heartbeat takes three round trips. With 300 ms, a busy machine misses its limit of 2 s, and members count as
-  // offline.
+  // The delay is 200 ms because a heartbeat takes three round trips. With 300 ms, a busy machine exceeds the heartbeat
+  // timeout of 2 s, and members count as offline.
   exactTrouble({
     name: 'links-slow',
     title: 'All links have a delay of 200 ms',
@@ -43,7 +47,7 @@ export const linkTroubles = ({ client }: Dialect): readonly Trouble[] => [
     headline: 'Can lose any 1 node',
     warnings: ['link/slow'],
     stableMs: 24_000,
-    // A write on a follower takes 13 s, and another one that has waited 10 s for its lock fails.
+    // A write on a follower takes 13 s here, and a concurrent one fails after waiting 10 s for the lock.
     slowdown: 32,
     sequel: [{ writeOn: ['leader', 'followers'] }],
   }),

@@ -3,11 +3,14 @@ import { anyNode, dropRoutes, marginTrouble, needs, outage } from '../../../core
 import type { Dialect } from '../dialect.ts';
 import { breaksOf } from './breaks.ts';
 
-/** States in which the verdict has to know which members still vote. */
+/**
+ * Returns the troubles that test the verdict on an LXD or Incus cluster in states where a running member may or may not
+ * still vote. `margin` is the expected number of nodes, or the particular nodes, that the cluster can still lose.
+ */
 export function marginTroubles(dialect: Dialect): readonly Trouble[] {
-  const breaks = breaksOf(dialect);
+  const scripts = breaksOf(dialect);
   const killDaemon = `pkill -KILL -x ${dialect.daemon}`;
-  const outdate = (members: string): Move => ({ on: 'leader', run: breaks.outdated(members) });
+  const outdate = (members: string): Move => ({ on: 'leader', run: scripts.outdated(members) });
   const withoutFollower = needs('leader', 'other');
   return [
     marginTrouble({
@@ -45,7 +48,7 @@ export function marginTroubles(dialect: Dialect): readonly Trouble[] {
     marginTrouble({
       name: 'all-disks-full',
       title: 'The disks of all members are full',
-      stage: (['follower', 'other', 'leader'] as const).map((on) => ({ on, run: breaks.fullDisk })),
+      stage: (['follower', 'other', 'leader'] as const).map((on) => ({ on, run: scripts.fullDisk })),
       margin: outage,
       warning: 'replica/cannot-write',
       also: ['replica/damaged'],
@@ -53,14 +56,14 @@ export function marginTroubles(dialect: Dialect): readonly Trouble[] {
     marginTrouble({
       name: 'follower-untrusted',
       title: 'A follower is no longer trusted, and has restarted',
-      stage: [{ on: 'follower', run: `${breaks.untrusted} && ${breaks.crash}` }],
+      stage: [{ on: 'follower', run: `${scripts.untrusted} && ${scripts.crash}` }],
       margin: withoutFollower,
       warning: 'replica/blocked',
     }),
     marginTrouble({
       name: 'leader-port-blocked',
       title: "The leader's port for clients is blocked",
-      stage: [{ on: 'leader', run: breaks.clientPortBlocked }],
+      stage: [{ on: 'leader', run: scripts.clientPortBlocked }],
       margin: anyNode,
       warning: 'client/unreachable',
     }),

@@ -7,18 +7,21 @@ import { linkTroubles } from './links.ts';
 import { marginTroubles } from './margins.ts';
 import { advisesInWords } from '../../../core/recipes/troubles/claims.ts';
 
-/** For `quorate recipe test`. */
+/**
+ * Returns all troubles of the LXD and Incus recipes: the faults that `quorate recipe test` injects, each with the
+ * warning that Quorate must show.
+ */
 export function troublesOf(dialect: Dialect): RecipeTroubles {
   const { service, daemon } = dialect;
   return {
-    client: clientOf(dialect),
+    client: buildClientScripts(dialect),
     settings: { offlineThreshold: 11 },
     troubles: [
       ...nodeTroubles(raftWords),
       ...serviceTroubles({ name: 'daemon', stop: `sv -w 30 stop ${service}`, freeze: `pkill -STOP -x ${daemon}` }),
       ...memberTroubles(dialect),
       ...certificateTroubles(dialect),
-      ...wayTroubles(dialect),
+      ...networkTroubles(dialect),
       ...mountTroubles(dialect),
       ...marginTroubles(dialect),
       ...linkTroubles(dialect),
@@ -26,32 +29,41 @@ export function troublesOf(dialect: Dialect): RecipeTroubles {
   };
 }
 
-/** Each write is a profile. No command reads a member's own copy, but its Raft log has the name as it is. */
-const clientOf = ({ client, folder }: Dialect): ClientScripts => ({
+/**
+ * Returns the shell scripts of the test client. Each write creates a profile. No command reads a member's own replica,
+ * so `has` searches its Raft log, which contains the name verbatim.
+ */
+const buildClientScripts = ({ client, folder }: Dialect): ClientScripts => ({
   database: 'dqlite',
-  // After the machine of a leader has vanished, a daemon keeps its connection for up to 40 s.
+  // After the node of a leader has vanished, a daemon keeps its connection to it for up to 40 s.
   failover: 60,
   write: `timeout ${clientTimeout(8)} ${client} profile create "q.$drill.$n.row"`,
   has: `grep -RqaF "q.$drill.$n.row" ${folder}/database/global/`,
   list: `timeout ${clientTimeout(8)} ${client} query /1.0/profiles | sed -n 's|.*/q[.]\\(.*\\)[.]\\([0-9]*\\)[.]row".*|\\1 \\2|p'`,
 });
 
-/** One command on a follower. @param mend what the advice says in words */
-const onFollower = (name: string, title: string, run: string, says: Says, mend?: string): Trouble => ({
+/**
+ * Declares a trouble that runs one script on a follower.
+ * @param repairScript does what the warning's advice describes, if that is not an action
+ */
+const onFollower = (name: string, title: string, run: string, says: Says, repairScript?: string): Trouble => ({
   name,
   title,
   stage: [{ on: 'follower', run }],
   says: { about: 'follower', ...says },
-  ...(mend === undefined ? {} : { mend: [{ on: 'follower', run: mend }] }),
+  ...(repairScript === undefined ? {} : { mend: [{ on: 'follower', run: repairScript }] }),
 });
 
 function memberTroubles(dialect: Dialect): readonly Trouble[] {
-  const breaks = breaksOf(dialect);
-  const full = { code: 'replica/cannot-write', texts: ['its disk is full', 'Free at least'] } as const;
+  const scripts = breaksOf(dialect);
+  const diskFullWarning = { code: 'replica/cannot-write', texts: ['its disk is full', 'Free at least'] } as const;
   return [
-    { ...onFollower('disk-full', 'The disk of a follower is full', breaks.fullDisk, full, breaks.freeDisk), expect: 0 },
     {
-      ...onFollower('log-damaged', 'The Raft log of a follower is damaged', breaks.damaged, {
+      ...onFollower('disk-full', 'The disk of a follower is full', scripts.fullDisk, diskFullWarning, scripts.freeDisk),
+      expect: 0,
+    },
+    {
+      ...onFollower('log-damaged', 'The Raft log of a follower is damaged', scripts.damaged, {
         code: 'replica/damaged',
         texts: ['Raft log is damaged'],
         quote: 'raft_start',
@@ -85,7 +97,7 @@ function memberTroubles(dialect: Dialect): readonly Trouble[] {
   ];
 }
 
-/** Only a lab for instances may mount file systems. */
+/** Returns the troubles that mount file systems, which needs a lab with the setting `instances`. */
 function mountTroubles(dialect: Dialect): readonly Trouble[] {
   const { readOnly, writable, noInodes, freeInodes } = breaksOf(dialect);
   return [
@@ -104,61 +116,68 @@ function mountTroubles(dialect: Dialect): readonly Trouble[] {
 }
 
 function certificateTroubles(dialect: Dialect): readonly Trouble[] {
-  const breaks = breaksOf(dialect);
-  const on = (name: string, title: string, run: string, text: string) =>
+  const scripts = breaksOf(dialect);
+  const certificateTrouble = (name: string, title: string, run: string, text: string) =>
     onFollower(name, title, run, { texts: [text] });
   return [
-    on('new-certificate', 'A member has a new server certificate', breaks.otherServerCertificate, 'does not trust'),
-    on(
+    certificateTrouble(
+      'new-certificate',
+      'A member has a new server certificate',
+      scripts.otherServerCertificate,
+      'does not trust',
+    ),
+    certificateTrouble(
       'certificate-expired',
       'The certificate of a member has expired',
-      breaks.expiredServerCertificate,
+      scripts.expiredServerCertificate,
       'is only valid from',
     ),
-    on(
+    certificateTrouble(
       'other-cluster-certificate',
       'A member has another cluster certificate',
-      breaks.otherClusterCertificate,
+      scripts.otherClusterCertificate,
       'another cluster certificate',
     ),
     {
       name: 'trust-emptied',
       title: "The members' certificates were removed from the trust store",
-      stage: [{ on: 'leader', run: breaks.allUntrusted }],
+      stage: [{ on: 'leader', run: scripts.allUntrusted }],
       says: { about: 'all', texts: ['does not trust the certificates of'] },
     },
     {
       name: 'trust-emptied-restarted',
       title: 'All daemons have restarted with an empty trust store',
       stage: [
-        { on: 'leader', run: breaks.allUntrusted },
-        { on: 'all', run: breaks.crash },
+        { on: 'leader', run: scripts.allUntrusted },
+        { on: 'all', run: scripts.crash },
       ],
       says: { texts: ['does not trust'] },
     },
   ];
 }
 
-function wayTroubles(dialect: Dialect): readonly Trouble[] {
-  const breaks = breaksOf(dialect);
+/** Returns the troubles with blocked ports, missing routes and changed addresses. */
+function networkTroubles(dialect: Dialect): readonly Trouble[] {
+  const scripts = breaksOf(dialect);
   const route = (verb: string) => `ip route ${verb} blackhole "$otherAddress"`;
   return [
     {
-      // A daemon that had one listener for both addresses only opens that of the cluster again at its next start.
+      // The daemon is restarted because, after it had one listener for both addresses, it only reopens the cluster
+      // listener at its next start.
       ...onFollower(
         'client-port-blocked',
         "A follower's port for clients is blocked",
-        `${breaks.clientPortBlocked} && ${breaks.crash}`,
+        `${scripts.clientPortBlocked} && ${scripts.crash}`,
         {},
-        breaks.openPorts,
+        scripts.openPorts,
       ),
       claims: [advisesInWords('follower', 'cannot reach', 'firewall')],
     },
-    onFollower('other-address', 'A member has another address', breaks.otherAddress, {
+    onFollower('other-address', 'A member has another address', scripts.otherAddress, {
       texts: ['does not have its cluster address'],
     }),
     {
-      ...onFollower('address-setting', 'The address setting of a member was edited', breaks.otherAddressSetting, {
+      ...onFollower('address-setting', 'The address setting of a member was edited', scripts.otherAddressSetting, {
         texts: ['has the setting cluster.https_address'],
       }),
       challenge: {
@@ -182,9 +201,9 @@ function wayTroubles(dialect: Dialect): readonly Trouble[] {
       ...onFollower(
         'port-blocked',
         "A member's cluster port is blocked",
-        breaks.clusterPortBlocked,
+        scripts.clusterPortBlocked,
         { texts: ['firewall'] },
-        breaks.openPorts,
+        scripts.openPorts,
       ),
       challenge: {
         level: 'easy',

@@ -8,21 +8,21 @@ import type { ActionRequest } from '../../../core/recipes/lab.ts';
 import type { RecipeAction } from '../../../core/recipes/recipe.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 
-/** As in openATTIC: devices are numbered from 10, and each uses the port 7700 plus its number. */
+/** As in openATTIC, DRBD's minor numbers start at 10, and each device uses the port 7700 plus its minor number. */
 const firstMinor = 10;
 const firstPort = 7700;
 
 const resourceFile = (mirror: string) => `/etc/drbd.d/${mirror}.res`;
-/** The logical volume below a mirror on one host. */
-const volumeOf = (mirror: string, node: string) => `${mirror}-${node}`;
+/** Returns the name of the logical volume that backs a mirror on one host. */
+const getBackingVolume = (mirror: string, node: string) => `${mirror}-${node}`;
 
-const objects = (view: LabView | null, kind: string): readonly EntityView[] =>
+const listEntities = (view: LabView | null, kind: string): readonly EntityView[] =>
   view?.entities?.entities.filter((one) => one.kind === kind) ?? [];
 
 const hasDrbd = ({ view }: ActionRequest, node: string) =>
   view?.nodes.some((one) => one.name === node && one.services.includes('drbd')) === true;
 
-/** Mirrors a new volume between two hosts with DRBD. */
+/** The action that mirrors a new volume between two hosts with DRBD. */
 export const createMirrorAction: RecipeAction = {
   info: {
     id: 'create-mirror',
@@ -45,39 +45,39 @@ export const createMirrorAction: RecipeAction = {
       { ...name('pool', 'pool2'), key: 'peer', title: 'Second pool', help: 'A pool on another host.' },
     ],
   },
-  check: (asked) => {
-    for (const key of ['name', 'pool', 'peer']) nameFrom(asked, key);
-    if (hasMachines(asked.request)) return;
+  check: (actionRequest) => {
+    for (const key of ['name', 'pool', 'peer']) nameFrom(actionRequest, key);
+    if (hasMachines(actionRequest.request)) return;
     throw new LabError('input/invalid', 'DRBD needs virtual machines: containers use the kernel of your machine.', {
       field: actionField,
       fix: 'Deploy with `--on vm`',
     });
   },
-  plan: (asked) => {
-    const mirror = nameFrom(asked);
-    const [first, second] = [sideOf(asked, 'pool'), sideOf(asked, 'peer')];
+  plan: (actionRequest) => {
+    const mirror = nameFrom(actionRequest);
+    const [first, second] = [resolveSide(actionRequest, 'pool'), resolveSide(actionRequest, 'peer')];
     if (first.node === second.node)
       throw new LabError('input/invalid', `Both pools are on ${first.node}.`, {
         field: 'settings.peer',
         fix: 'Choose a pool on another host.',
       });
     const sides = [first, second];
-    const names = [mirror, ...sides.map(({ node }) => volumeOf(mirror, node))];
+    const names = [mirror, ...sides.map(({ node }) => getBackingVolume(mirror, node))];
     const taken = ['mirror', 'volume']
-      .flatMap((kind) => objects(asked.view, kind))
+      .flatMap((kind) => listEntities(actionRequest.view, kind))
       .find((one) => names.includes(one.name));
     if (taken !== undefined)
       throw new LabError('input/taken', `There is already a ${taken.kind} named ${taken.name}.`, {
         field: 'settings.name',
       });
-    const minor = freeMinor(asked.view);
+    const minor = findFreeMinor(actionRequest.view);
     const resource = [
       `resource ${mirror} {`,
       `  device /dev/drbd${minor};`,
       '  meta-disk internal;',
       ...sides.map(
         ({ node, pool }) =>
-          `  floating ${hostOf(asked, node)}:${firstPort + minor} { disk /dev/${pool}/${volumeOf(mirror, node)}; }`,
+          `  floating ${hostOf(actionRequest, node)}:${firstPort + minor} { disk /dev/${pool}/${getBackingVolume(mirror, node)}; }`,
       ),
       '}',
     ].join('\n');
@@ -86,7 +86,19 @@ export const createMirrorAction: RecipeAction = {
         commandsStep(
           `volume:${node}`,
           `Create a volume on ${node}`,
-          [[on(node, 'oaconfig', 'volumes', 'create', volumeOf(mirror, node), String(asked.settings['megs']), pool)]],
+          [
+            [
+              on(
+                node,
+                'oaconfig',
+                'volumes',
+                'create',
+                getBackingVolume(mirror, node),
+                String(actionRequest.settings['megs']),
+                pool,
+              ),
+            ],
+          ],
           { undo: [deleteVolume(mirror, node)] },
         ),
       ),
@@ -110,9 +122,9 @@ export const createMirrorAction: RecipeAction = {
         node: second.node,
         timeout: 300_000,
         unmet: (view) => {
-          const seen = objects(view, 'mirror').find((one) => one.name === mirror);
-          const isCopied = seen?.state === 'Connected' && seen.on.every(({ state }) => state?.endsWith('UpToDate'));
-          return isCopied ? null : `${mirror}: ${seen?.state ?? 'no status yet'}`;
+          const entity = listEntities(view, 'mirror').find((one) => one.name === mirror);
+          const isInSync = entity?.state === 'Connected' && entity.on.every(({ state }) => state?.endsWith('UpToDate'));
+          return isInSync ? null : `${mirror}: ${entity?.state ?? 'no status yet'}`;
         },
         script: [on(second.node, 'drbdsetup', 'wait-sync', String(minor))],
       },
@@ -120,7 +132,7 @@ export const createMirrorAction: RecipeAction = {
   },
 };
 
-/** Removes a mirror from its hosts, with both volumes. */
+/** The action that removes a DRBD mirror from its hosts, with both backing volumes. */
 export const deleteMirrorAction: RecipeAction = {
   info: {
     id: 'delete-mirror',
@@ -131,16 +143,16 @@ export const deleteMirrorAction: RecipeAction = {
     parameters: [name('mirror', 'mirror1')],
     loses: 'Everything in it.',
   },
-  check: (asked) => void nameFrom(asked),
-  hasNothingToDo: ({ view }) => objects(view, 'mirror').length === 0,
-  plan: (asked) => {
-    const mirror = nameFrom(asked);
-    const found = objects(asked.view, 'mirror').find((one) => one.name === mirror);
-    if (found === undefined)
+  check: (actionRequest) => void nameFrom(actionRequest),
+  hasNothingToDo: ({ view }) => listEntities(view, 'mirror').length === 0,
+  plan: (actionRequest) => {
+    const mirror = nameFrom(actionRequest);
+    const entity = listEntities(actionRequest.view, 'mirror').find((one) => one.name === mirror);
+    if (entity === undefined)
       throw new LabError('input/unknown', `There is no mirror "${mirror}".`, { field: 'settings.name' });
-    // The primary refuses while the mirror is mounted. It comes first, so that the copy is still there then.
+    // The primary goes first: it refuses while the mirror is mounted, and the secondary is then still intact.
     const isPrimary = ({ state }: EntityView['on'][number]) => Number(state?.startsWith('Primary') === true);
-    const nodes = found.on.toSorted((a, b) => isPrimary(b) - isPrimary(a)).map(({ node }) => node);
+    const nodes = entity.on.toSorted((a, b) => isPrimary(b) - isPrimary(a)).map(({ node }) => node);
     return [
       commandsStep('delete', `Delete ${mirror}`, [
         nodes.flatMap((node) => [...takeDown(mirror, node), deleteVolume(mirror, node)]),
@@ -155,24 +167,27 @@ const takeDown = (mirror: string, node: string) => [
 ];
 
 const deleteVolume = (mirror: string, node: string) =>
-  on(node, 'oaconfig', 'volumes', 'delete', volumeOf(mirror, node));
+  on(node, 'oaconfig', 'volumes', 'delete', getBackingVolume(mirror, node));
 
-/** The pool in a setting, and its node. @throws LabError 'input/*' if DRBD cannot run there */
-function sideOf(asked: ActionRequest, key: string): { readonly pool: string; readonly node: string } {
-  const pool = nameFrom(asked, key);
+/**
+ * Returns the pool that the setting `key` names, and its node.
+ * @throws LabError 'input/*' if the pool does not exist or DRBD cannot run there
+ */
+function resolveSide(actionRequest: ActionRequest, key: string): { readonly pool: string; readonly node: string } {
+  const pool = nameFrom(actionRequest, key);
   const field = `settings.${key}`;
-  const node = objects(asked.view, 'pool').find((one) => one.name === pool)?.on[0]?.node;
+  const node = listEntities(actionRequest.view, 'pool').find((one) => one.name === pool)?.on[0]?.node;
   if (node === undefined)
     throw new LabError('input/unknown', `There is no pool "${pool}".`, {
       field,
       fix: 'Create a pool on each host first.',
     });
-  if (hasDrbd(asked, node)) return { pool, node };
+  if (hasDrbd(actionRequest, node)) return { pool, node };
   throw new LabError('input/invalid', `${node} does not respond, or its kernel has no DRBD.`, { field });
 }
 
-function freeMinor(view: LabView | null): number {
-  const used = objects(view, 'mirror').flatMap(({ facts }) => facts.map(({ value }) => value));
+function findFreeMinor(view: LabView | null): number {
+  const used = listEntities(view, 'mirror').flatMap(({ facts }) => facts.map(({ value }) => value));
   let minor = firstMinor;
   while (used.includes(`/dev/drbd${minor}`)) minor++;
   return minor;

@@ -4,13 +4,14 @@ import { hostNameOf } from '../hosts.ts';
 import { group, megs, name, nameFrom } from './parameters.ts';
 import { nodeInSetting } from '../../../core/recipes/node-in-setting.ts';
 
-const anywhere = 'The command is given on this node, and carried out by the owner.';
+const forwardingHelp = 'The command is given on this node, and carried out by the owner.';
 
+/** The action that creates a storage pool on any openATTIC host, from any node. */
 export const createPoolAction = nodeAction({
   info: {
     id: 'create-pool',
     title: 'Create a pool',
-    help: `Creates a pool on any host. ${anywhere}`,
+    help: `Creates a pool on any host. ${forwardingHelp}`,
     group,
     parameters: [
       name('pool', 'pool1'),
@@ -26,19 +27,26 @@ export const createPoolAction = nodeAction({
       },
     ],
   },
-  check: (asked) => void nameFrom(asked),
-  plan: (asked) => {
-    const owner = nodeInSetting(asked, 'owner');
-    const words = ['pools', 'create', nameFrom(asked), String(asked.settings['megs']), hostNameOf(owner)];
-    return [commandsStep('create', `Create a pool on ${owner}`, [[on(asked.node, 'oaconfig', ...words)]])];
+  check: (actionRequest) => void nameFrom(actionRequest),
+  plan: (actionRequest) => {
+    const owner = nodeInSetting(actionRequest, 'owner');
+    const args = [
+      'pools',
+      'create',
+      nameFrom(actionRequest),
+      String(actionRequest.settings['megs']),
+      hostNameOf(owner),
+    ];
+    return [commandsStep('create', `Create a pool on ${owner}`, [[on(actionRequest.node, 'oaconfig', ...args)]])];
   },
 });
 
+/** The action that creates a volume in any pool, from any node. */
 export const createVolumeAction = nodeAction({
   info: {
     id: 'create-volume',
     title: 'Create a volume',
-    help: `Creates a volume in any pool. ${anywhere}`,
+    help: `Creates a volume in any pool. ${forwardingHelp}`,
     group,
     parameters: [
       name('volume', 'volume1'),
@@ -46,18 +54,25 @@ export const createVolumeAction = nodeAction({
       { ...name('pool', 'pool1'), key: 'pool', title: 'Pool', help: 'The pool that gets the volume.' },
     ],
   },
-  check: (asked) => void [nameFrom(asked), nameFrom(asked, 'pool')],
-  plan: (asked) => {
-    const words = ['volumes', 'create', nameFrom(asked), String(asked.settings['megs']), nameFrom(asked, 'pool')];
-    return [commandsStep('create', 'Create a volume', [[on(asked.node, 'oaconfig', ...words)]])];
+  check: (actionRequest) => void [nameFrom(actionRequest), nameFrom(actionRequest, 'pool')],
+  plan: (actionRequest) => {
+    const args = [
+      'volumes',
+      'create',
+      nameFrom(actionRequest),
+      String(actionRequest.settings['megs']),
+      nameFrom(actionRequest, 'pool'),
+    ];
+    return [commandsStep('create', 'Create a volume', [[on(actionRequest.node, 'oaconfig', ...args)]])];
   },
 });
 
+/** The action that deletes a pool or a volume, from any node. */
 export const deleteAction = nodeAction({
   info: {
     id: 'delete',
     title: 'Delete a pool or volume',
-    help: `Deletes it on its host. ${anywhere}`,
+    help: `Deletes it on its host. ${forwardingHelp}`,
     group,
     parameters: [
       {
@@ -75,9 +90,11 @@ export const deleteAction = nodeAction({
     ],
     loses: 'Everything in it.',
   },
-  check: (asked) => void nameFrom(asked),
-  plan: (asked) => {
-    const words = [String(asked.settings['kind']), 'delete', nameFrom(asked)];
-    return [commandsStep('delete', `Delete ${nameFrom(asked)}`, [[on(asked.node, 'oaconfig', ...words)]])];
+  check: (actionRequest) => void nameFrom(actionRequest),
+  plan: (actionRequest) => {
+    const args = [String(actionRequest.settings['kind']), 'delete', nameFrom(actionRequest)];
+    return [
+      commandsStep('delete', `Delete ${nameFrom(actionRequest)}`, [[on(actionRequest.node, 'oaconfig', ...args)]]),
+    ];
   },
 });

@@ -2,30 +2,33 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { Parameter } from '../../../../shared/model/request.ts';
 import type { ActionRequest } from '../../../core/recipes/lab.ts';
 
-/** The setting for the name of an object. */
-export const name = (what: string, example: string): Parameter => ({
+/** Declares the action parameter for the name of a pool, volume or mirror. */
+export const name = (noun: string, example: string): Parameter => ({
   key: 'name',
   title: 'Name',
-  help: `Name of the ${what}.`,
+  help: `Name of the ${noun}.`,
   type: 'text',
   default: example,
   max: 40,
   required: true,
 });
 
-/** The setting for a size, with this default. */
-export const megs = (value: number): Parameter => ({
+/** Declares the action parameter for a size in megabytes, with this default. */
+export const megs = (defaultMegabytes: number): Parameter => ({
   key: 'megs',
   title: 'Size',
   help: 'Only takes the space that is written. Snapshots of containers store volumes in full.',
   type: 'integer',
-  default: value,
+  default: defaultMegabytes,
   min: 1,
   max: 1_000_000,
   unit: 'MB',
 });
 
-/** A text setting with the characters that names can have. @throws LabError 'input/invalid' */
+/**
+ * Reads a setting that names a pool, volume or mirror.
+ * @throws LabError 'input/invalid' unless it consists of at most 40 letters, digits, `-` and `_`
+ */
 export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key = 'name'): string {
   const value = String(settings[key] ?? '').trim();
   if (/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(value)) return value;
@@ -35,5 +38,5 @@ export function nameFrom({ settings }: Pick<ActionRequest, 'settings'>, key = 'n
   });
 }
 
-/** Where menus have these actions. */
+/** The menu group of openATTIC's storage actions. */
 export const group = 'Storage';

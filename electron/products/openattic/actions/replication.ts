@@ -25,7 +25,10 @@ import { replicaOn } from '../../../core/recipes/promote-by-hand.ts';
 import { beyondCut, cutError } from '../../../core/recipes/across-cuts.ts';
 import { KnownLinks } from '../../../../shared/verdict/known-links.ts';
 
-/** The repair of the single point of failure. */
+/**
+ * The action that adds a streaming standby of openATTIC's shared database, which is otherwise a single point of
+ * failure.
+ */
 export const addStandbyAction = nodeAction({
   info: {
     id: 'add-standby',
@@ -34,21 +37,24 @@ export const addStandbyAction = nodeAction({
     group: 'Database',
     parameters: [],
   },
-  plan: (asked) => {
-    const node = runningNode(asked);
-    const database = databaseOf(asked);
+  plan: (actionRequest) => {
+    const node = runningNode(actionRequest);
+    const database = databaseOf(actionRequest);
     if (replicaOn(database, node)?.kind !== 'none')
       throw new LabError('input/invalid', `${node} already has a copy of the database.`, {
         field: 'node',
         fix: 'If it does not replicate, run `rejoin`.',
       });
     const primary = primaryOf(database);
-    if (!reaches(asked, node, primary))
-      throw cutError(asked.request.name, `${node} cannot copy the database from ${primary}, because their link is cut`);
-    const isFirst = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
+    if (!canReach(actionRequest, node, primary))
+      throw cutError(
+        actionRequest.request.name,
+        `${node} cannot copy the database from ${primary}, because their link is cut`,
+      );
+    const isFirstStandby = database.replicas.filter(({ kind }) => kind !== 'none').length === 1;
     return [
-      isFirst ? prepareStep(primary) : passwordStep(primary),
-      copyStep(asked, primary, [node], { user: client }),
+      isFirstStandby ? prepareStep(primary) : passwordStep(primary),
+      copyStep(actionRequest, primary, [node], { user: client }),
       {
         kind: 'wait',
         id: 'settled',
@@ -62,7 +68,10 @@ export const addStandbyAction = nodeAction({
   },
 });
 
-/** Prepares the primary for its first standby. */
+/**
+ * Returns the step that prepares the primary for its first standby: passwords, the replication role, access rules and
+ * WAL retention.
+ */
 const prepareStep = (primary: string): Step =>
   commandsStep('prepare', `Prepare ${primary} for standbys`, [
     [
@@ -75,30 +84,39 @@ const prepareStep = (primary: string): Step =>
     ],
   ]);
 
-const pointing = 'Then every host is configured to use the new primary.';
+const pointingHelp = 'Then every host is configured to use the new primary.';
 
-/** The same as in a lab with only PostgreSQL, and every host then uses the new primary. */
+/** The PostgreSQL recipe's `promote` action, extended to point every host to the new primary afterwards. */
 export const promoteAndPointAction: RecipeAction = {
   info: {
     ...promoteAction.info,
-    help: `${promoteAction.info.help} ${pointing}`,
-    promotes: { ends: promoteAction.info.promotes?.ends ?? [], also: pointing },
+    help: `${promoteAction.info.help} ${pointingHelp}`,
+    promotes: { ends: promoteAction.info.promotes?.ends ?? [], also: pointingHelp },
   },
-  plan: (asked) => [...promoteAction.plan(asked), ...pointSteps(asked, asked.node ?? '')],
+  plan: (actionRequest) => [
+    ...promoteAction.plan(actionRequest),
+    ...pointSteps(actionRequest, actionRequest.node ?? ''),
+  ],
 };
 
-/** The host of an old primary has missed the promotion, and would go on using its own copy. */
+/**
+ * The PostgreSQL recipe's `rejoin` action, extended to point the rejoined host to the current primary. The host of an
+ * old primary has missed the promotion, and would keep using its own replica.
+ */
 export const rejoinAndPointAction: RecipeAction = {
   ...rejoinAction,
-  plan: (asked) => {
-    const steps = rejoinAction.plan(asked);
-    const hosts = registered(asked.view).filter((host) => host === asked.node);
+  plan: (actionRequest) => {
+    const steps = rejoinAction.plan(actionRequest);
+    const hosts = registered(actionRequest.view).filter((host) => host === actionRequest.node);
     const [host] = hosts;
-    return host === undefined ? steps : [...steps, pointStep(hosts, otherPrimary(databaseOf(asked), host))];
+    return host === undefined ? steps : [...steps, pointStep(hosts, otherPrimary(databaseOf(actionRequest), host))];
   },
 };
 
-/** For hosts that were not running during a promotion. */
+/**
+ * The action that points every running host to the current primary. It is for hosts that were not running during a
+ * promotion.
+ */
 export const pointAction: RecipeAction = {
   info: {
     id: 'use-primary',
@@ -108,17 +126,18 @@ export const pointAction: RecipeAction = {
     on: 'lab',
     parameters: [],
   },
-  plan: (asked) => pointSteps(asked, primaryOf(databaseOf(asked))),
+  plan: (actionRequest) => pointSteps(actionRequest, primaryOf(databaseOf(actionRequest))),
 };
 
-function pointSteps(asked: ActionRequest, primary: string): readonly Step[] {
-  const running = asked.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
-  const far = beyondCut(asked.view, primary);
-  const hosts = running.filter((node) => registered(asked.view).includes(node) && !far.includes(node));
-  const reaching = hosts.filter((node) => reaches(asked, node, primary));
+/** Points the running hosts to `primary`, except those that are partitioned from it, and waits until they use it. */
+function pointSteps(actionRequest: ActionRequest, primary: string): readonly Step[] {
+  const running = actionRequest.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => node);
+  const partitioned = beyondCut(actionRequest.view, primary);
+  const hosts = running.filter((node) => registered(actionRequest.view).includes(node) && !partitioned.includes(node));
+  const reaching = hosts.filter((node) => canReach(actionRequest, node, primary));
   return [pointStep(hosts, primary), { ...healthStep(reaching), id: 'hosts' }];
 }
 
-/** Whether no cut link keeps a host from the database on that node. */
-const reaches = ({ view }: ActionRequest, host: string, server: string): boolean =>
+/** Whether `host` can reach the database on the node `server`, i.e. no cut link is in the way. */
+const canReach = ({ view }: ActionRequest, host: string, server: string): boolean =>
   view === null || !new KnownLinks(view).isCut(host, server, { port: databaseOf({ view }).ports?.clients });

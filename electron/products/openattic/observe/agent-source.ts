@@ -4,19 +4,18 @@ import { askSocket } from '../../../engines/nodes/ask-socket.ts';
 import type { Poll } from '../../../core/observers/poll-nodes.ts';
 
 /**
- * Milliseconds between two questions, and the time limit of an answer: the agent itself waits up to 5 s for the
- * database.
+ * The interval between two polls, and the timeout for a response. The agent itself waits up to 5 s for the database.
  */
-const intervals = { usual: 1500, timeout: 8000 };
+const timingMs = { interval: 1500, timeout: 8000 };
 
-/** The socket of `resources/images/openattic/src/agent.ts`. */
+/** The unix socket on which the agent listens (`resources/images/openattic/src/agent.ts`). */
 const socket = '/run/openattic.sock';
 
-const owned = { name: v.string(), host: v.string(), megs: v.number(), type: v.string() };
-const status = v.object({
+const storageObjectFields = { name: v.string(), host: v.string(), megs: v.number(), type: v.string() };
+const statusSchema = v.object({
   /** Host name, e.g. `openattic01.yourdomain.com`. */
   name: v.string(),
-  /** `oaconfig install` has succeeded here. Also known without the database. */
+  /** Whether `oaconfig install` has succeeded on this host. The agent knows this even without the database. */
   isSetUp: v.boolean(),
   /** This host's sides of DRBD resources (`mirrors.ts` of the agent). Missing if it has no DRBD. */
   mirrors: v.nullish(
@@ -30,29 +29,30 @@ const status = v.object({
       }),
     ),
   ),
-  /** Host in `database.ini`. */
+  /** The database host in `database.ini`. */
   database: v.nullable(v.string()),
-  /** Why the host cannot reach the database. */
+  /** Why the host cannot reach the database, or null if it can. */
   error: v.nullable(v.string()),
   hint: v.optional(v.nullable(v.string())),
   inventory: v.nullable(
     v.object({
       hosts: v.array(v.object({ name: v.string(), address: v.string(), version: v.string() })),
-      disks: v.array(v.object(owned)),
-      pools: v.array(v.object(owned)),
-      volumes: v.array(v.object({ ...owned, pool: v.string() })),
+      disks: v.array(v.object(storageObjectFields)),
+      pools: v.array(v.object(storageObjectFields)),
+      volumes: v.array(v.object({ ...storageObjectFields, pool: v.string() })),
     }),
   ),
 });
-export type AgentStatus = v.InferOutput<typeof status>;
+/** What the management agent of an openATTIC host reports. `inventory` is the content of the shared database. */
+export type AgentStatus = v.InferOutput<typeof statusSchema>;
 
-/** Asks the management agent of a host what it knows. */
+/** Polls the management agent of an openATTIC host for its status. */
 export const agentPoll: Poll<AgentStatus> = {
-  every: intervals.usual,
+  every: timingMs.interval,
   probe: async ({ node, sockets }) => {
-    const text = await askSocket(sockets, { node, socket, line: 'status', timeout: intervals.timeout });
-    const read = v.safeParse(v.pipe(v.string(), v.parseJson(), status), text);
-    if (!read.success) throw new LabError('source/unreadable', `${node}: ${socket}: ${read.issues[0].message}`);
-    return read.output;
+    const text = await askSocket(sockets, { node, socket, line: 'status', timeout: timingMs.timeout });
+    const result = v.safeParse(v.pipe(v.string(), v.parseJson(), statusSchema), text);
+    if (!result.success) throw new LabError('source/unreadable', `${node}: ${socket}: ${result.issues[0].message}`);
+    return result.output;
   },
 };

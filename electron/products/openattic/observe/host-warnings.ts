@@ -4,46 +4,49 @@ import type { Lasts } from '../../../core/observers/lasting.ts';
 import type { AgentFacts } from './inventory.ts';
 
 /**
- * Milliseconds. An agent that has ended is started again within seconds. At a first look, the question itself has
- * already waited.
+ * How long an agent must be unresponsive before there is a warning. One that has exited is restarted within seconds.
+ * The delay is shorter for an agent that has never responded, because the initial poll has already waited for it.
  */
-const silence = { usual: 5000, atFirst: 500 };
+const debounceMs = { usual: 5000, atFirst: 500 };
 
-/** What the warnings about hosts come from. */
+/** The observations from which the warnings about hosts are derived. */
 export interface HostFacts {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for the commands in the advice. */
   readonly lab: string;
-  /** The hosts that were set up, and whose nodes run. */
+  /** The hosts that were set up and whose nodes are running. */
   readonly hosts: readonly AgentFacts[];
-  /** The node that takes the writes. Null if there is none, or several. */
+  /** The node with the primary database. Null if there is none, or several. */
   readonly primary: string | null;
-  /** The node that a host name in `database.ini` means. Null if it is not known. */
+  /** Returns the node that a host name in `database.ini` refers to, or null if it is unknown. */
   readonly nodeOf: (host: string) => string | null;
 }
 
-/** Hosts that cannot manage anything now, not even their own objects. */
+/**
+ * Warns of openATTIC hosts that cannot manage any storage, not even their own: their agent does not respond, or cannot
+ * reach the shared database.
+ */
 export function hostWarnings(facts: HostFacts, lasts: Lasts): readonly Warning[] {
   return facts.hosts.flatMap((host): readonly Warning[] => {
     const { node, answers, status } = host;
     if (!answers) {
-      if (!lasts(`agent ${node}`, status === null ? silence.atFirst : silence.usual)) return [];
+      if (!lasts(`agent ${node}`, status === null ? debounceMs.atFirst : debounceMs.usual)) return [];
       const advice = advise(facts.lab, 'Restart its node', { do: 'restart', nodes: [node] });
       return [{ code: 'host/silent', message: `The agent on ${node} does not respond.`, ...advice, node }];
     }
     if (status?.error == null) return [];
     const message = `${node} cannot reach the shared database, so it knows no hosts and no storage: ${status.error}`;
-    return [{ code: 'host/no-database', message, ...blindAdvice(facts, host), node, peers: [] }];
+    return [{ code: 'host/no-database', message, ...adviseOnLostDatabase(facts, host), node, peers: [] }];
   });
 }
 
-function blindAdvice({ lab, primary, nodeOf }: HostFacts, { node, status }: AgentFacts): Advice {
-  // An agent without its database only names the host in its error, which has the words of libpq.
-  const named = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
-  const meant = named === 'localhost' ? node : nodeOf(named);
-  if (primary !== null && meant !== null && meant !== primary)
+function adviseOnLostDatabase({ lab, primary, nodeOf }: HostFacts, { node, status }: AgentFacts): Advice {
+  // An agent that cannot reach its database only names the database host in its error, which is libpq's message.
+  const databaseHost = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
+  const databaseNode = databaseHost === 'localhost' ? node : nodeOf(databaseHost);
+  if (primary !== null && databaseNode !== null && databaseNode !== primary)
     return advise(
       lab,
-      `Its database.ini names ${named}, but the primary is on ${primary}`,
+      `Its database.ini names ${databaseHost}, but the primary is on ${primary}`,
       actionRemedy('use-primary'),
     );
   return status?.hint == null ? {} : { fix: status.hint };

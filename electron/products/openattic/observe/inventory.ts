@@ -3,7 +3,7 @@ import type { MemberView } from '../../../../shared/model/member-view.ts';
 import type { Millis } from '../../../../shared/model/observed.ts';
 import type { AgentStatus } from './agent-source.ts';
 
-/** What one host's agent says. */
+/** The last status that the management agent of one openATTIC host reported, and whether it still responds. */
 export interface AgentFacts {
   readonly node: string;
   readonly answers: boolean;
@@ -11,29 +11,33 @@ export interface AgentFacts {
   readonly lastAnswerAt: Millis | null;
 }
 
-/** An agent that reaches the database, or else one that did in its last answer. */
-function bestOf(all: readonly AgentFacts[]): AgentFacts | undefined {
-  const known = all.filter(({ status }) => status?.inventory != null);
-  return known.toSorted((a, b) => Number(b.answers) - Number(a.answers))[0];
+/**
+ * Chooses the agent whose inventory is shown: one that responds and reaches the database, or else one that reached it
+ * in its last response.
+ */
+function chooseInventorySource(agents: readonly AgentFacts[]): AgentFacts | undefined {
+  const withInventory = agents.filter(({ status }) => status?.inventory != null);
+  return withInventory.toSorted((a, b) => Number(b.answers) - Number(a.answers))[0];
 }
 
-const sourceOf = (best: AgentFacts | undefined) => ({
+const describeSource = (best: AgentFacts | undefined) => ({
   source: best === undefined ? 'openATTIC' : `openATTIC on ${best.node}`,
   observedAt: best?.lastAnswerAt ?? null,
   answers: best?.answers === true,
 });
 
 /**
- * The hosts in the shared list. Without the database, those that say themselves that they were set up.
- * @param nodeAt the node with this address
+ * Builds the lab's members from the list of hosts in the shared database. If no agent has read that list, the members
+ * are the hosts whose agents report that they were set up.
+ * @param nodeAt returns the node with an address
  */
 export function readMembers(
-  all: readonly AgentFacts[],
+  agents: readonly AgentFacts[],
   nodeAt: (address: string) => string | null,
 ): readonly MemberView[] {
-  const best = bestOf(all);
+  const best = chooseInventorySource(agents);
   if (best === undefined)
-    return all.flatMap(({ node, answers, lastAnswerAt, status }) => {
+    return agents.flatMap(({ node, answers, lastAnswerAt, status }) => {
       if (status?.isSetUp !== true) return [];
       const observed = { source: `openATTIC on ${node}`, observedAt: lastAnswerAt, answers };
       return [{ ...observed, name: node, address: status.name, role: 'host', status: answers ? 'no database' : null }];
@@ -41,46 +45,49 @@ export function readMembers(
   return (best.status?.inventory?.hosts ?? []).flatMap(({ name, address, version }) => {
     const node = nodeAt(address);
     if (node === null) return [];
-    const own = all.find((one) => one.node === node && one.answers)?.status;
-    const status = own == null ? 'no response' : own.error === null ? 'online' : 'no database';
+    const agentStatus = agents.find((one) => one.node === node && one.answers)?.status;
+    const status = agentStatus == null ? 'no response' : agentStatus.error === null ? 'online' : 'no database';
     const facts = [{ label: 'Version', value: version }];
-    return [{ ...sourceOf(best), name: node, address: name, role: 'host', status, facts }];
+    return [{ ...describeSource(best), name: node, address: name, role: 'host', status, facts }];
   });
 }
 
-/** The nodes that may be hosts too: without the shared list, only their own agents could say. */
-export function possibleHosts(all: readonly AgentFacts[]): readonly string[] {
-  if (bestOf(all) !== undefined || all.every(({ status }) => status?.isSetUp !== true)) return [];
-  return all.filter(({ status }) => status === null).map(({ node }) => node);
+/**
+ * Returns the nodes that may be hosts too. Without the shared list, that is unknown for every node whose agent has
+ * never responded.
+ */
+export function possibleHosts(agents: readonly AgentFacts[]): readonly string[] {
+  if (chooseInventorySource(agents) !== undefined || agents.every(({ status }) => status?.isSetUp !== true)) return [];
+  return agents.filter(({ status }) => status === null).map(({ node }) => node);
 }
 
-/** Disks, pools and volumes of all hosts, each on its owner. */
-export function readEntities(all: readonly AgentFacts[], nodeOf: (host: string) => string | null): EntitiesView {
-  const best = bestOf(all);
+/** Builds the views of the disks, pools and volumes of all hosts, each placed on the node that owns it. */
+export function readEntities(agents: readonly AgentFacts[], findNode: (host: string) => string | null): EntitiesView {
+  const best = chooseInventorySource(agents);
   const inventory = best?.status?.inventory;
   const entity = (
     kind: string,
-    one: { readonly name: string; readonly host: string; readonly megs: number; readonly type: string },
-    more: readonly Fact[] = [],
+    object: { readonly name: string; readonly host: string; readonly megs: number; readonly type: string },
+    extraFacts: readonly Fact[] = [],
   ): EntityView => {
-    const node = nodeOf(one.host);
+    const node = findNode(object.host);
     return {
       kind,
-      name: one.name,
+      name: object.name,
       command: `oaconfig ${kind}s`,
       state: null,
       pending: false,
       on: node === null ? [] : [{ node, state: null }],
       facts: [
-        { label: 'Owner', value: one.host },
-        { label: 'Size', value: `${one.megs} MB` },
-        { label: 'Really', value: `a ${one.type}` },
-        ...more,
+        { label: 'Owner', value: object.host },
+        { label: 'Size', value: `${object.megs} MB` },
+        { label: 'Really', value: `a ${object.type}` },
+        ...extraFacts,
       ],
     };
   };
   return {
-    ...sourceOf(best),
+    ...describeSource(best),
     entities: [
       ...(inventory?.disks ?? []).map((disk) => entity('disk', disk)),
       ...(inventory?.pools ?? []).map((pool) => entity('pool', pool)),

@@ -2,25 +2,30 @@ import type { EntityView } from '../../../../shared/model/entity.ts';
 import type { Warning } from '../../../../shared/model/warning.ts';
 import type { AgentFacts } from './inventory.ts';
 
-/** Each host's side of each DRBD resource. */
-const sidesOf = (all: readonly AgentFacts[]) =>
-  all.flatMap(({ node, answers, status }) => (status?.mirrors ?? []).map((mirror) => ({ ...mirror, node, answers })));
+/** Lists each host's side of each DRBD resource. */
+const listSides = (agents: readonly AgentFacts[]) =>
+  agents.flatMap(({ node, answers, status }) =>
+    (status?.mirrors ?? []).map((mirror) => ({ ...mirror, node, answers })),
+  );
 
-/** DRBD resources, as the kernels of their hosts report them. Hosts that do not respond have no state. */
-export function mirrorEntities(all: readonly AgentFacts[]): readonly EntityView[] {
-  const sides = sidesOf(all);
+/**
+ * Builds an entity for each DRBD resource, as the kernels of its hosts report it. Hosts that do not respond have no
+ * state.
+ */
+export function mirrorEntities(agents: readonly AgentFacts[]): readonly EntityView[] {
+  const sides = listSides(agents);
   return [...new Map(sides.map(({ name, minor }) => [name, minor]))].map(([name, minor]) => {
-    const own = sides.filter((side) => side.name === name);
-    const states = own.filter(({ answers }) => answers).map(({ connection }) => connection);
-    // DRBD needs some seconds to notice that its peer is gone.
-    const agreed = states.length === 2 ? 'Connected' : null;
+    const mirrorSides = sides.filter((side) => side.name === name);
+    const states = mirrorSides.filter(({ answers }) => answers).map(({ connection }) => connection);
+    // Show `Connected` only if both hosts respond, because DRBD needs some seconds to notice that its peer is gone.
+    const connectedState = states.length === 2 ? 'Connected' : null;
     return {
       kind: 'mirror',
       name,
       command: 'cat /proc/drbd',
       pending: false,
-      state: states.find((state) => state !== 'Connected') ?? agreed,
-      on: own.map(({ node, answers, role, disk }) => ({
+      state: states.find((state) => state !== 'Connected') ?? connectedState,
+      on: mirrorSides.map(({ node, answers, role, disk }) => ({
         node,
         state: answers && role !== null ? `${role}, ${disk}` : null,
       })),
@@ -32,9 +37,9 @@ export function mirrorEntities(all: readonly AgentFacts[]): readonly EntityView[
   });
 }
 
-/** Mirrors whose data is no longer copied to their other host. */
-export function mirrorWarnings(all: readonly AgentFacts[]): readonly Warning[] {
-  return sidesOf(all)
+/** Warns of DRBD mirrors that are disconnected from their peer, so that writes are not replicated. */
+export function mirrorWarnings(agents: readonly AgentFacts[]): readonly Warning[] {
+  return listSides(agents)
     .filter(
       ({ answers, connection, disk }) =>
         answers && disk !== 'Inconsistent' && ['WFConnection', 'StandAlone'].includes(connection),

@@ -8,7 +8,10 @@ import { hostWarnings } from './host-warnings.ts';
 import { possibleHosts, readEntities, readMembers, type AgentFacts } from './inventory.ts';
 import { mirrorEntities, mirrorWarnings } from './mirrors.ts';
 
-/** Watches the agents of all hosts, and their shared database. */
+/**
+ * Starts observing an openATTIC lab: polls the management agent of each host, and merges the results with those of a
+ * nested PostgreSQL watch on the shared database.
+ */
 export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watch {
   const agents = pollNodes(lab, agentPoll);
   const postgres = lab.nest((inner) =>
@@ -31,14 +34,17 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
         lastAnswerAt,
       }));
       const members = readMembers(facts, (address) => lab.nodes.at(address));
-      const nodeOf = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
-      const objects = readEntities(facts, nodeOf);
-      const isAsked = (node: string) =>
+      const findNodeByHostName = (host: string) => members.find(({ address }) => address === host)?.name ?? null;
+      const objects = readEntities(facts, findNodeByHostName);
+      const hasBeenPolled = (node: string) =>
         agents().some((one) => one.name === node && one.state === 'running' && !one.asking);
-      const hosts = facts.filter(({ node }) => isAsked(node) && members.some(({ name }) => name === node));
+      const hosts = facts.filter(({ node }) => hasBeenPolled(node) && members.some(({ name }) => name === node));
       const [primary = null] = database.databases.map((one) => quorumOf(one).leader);
-      const ofHosts = hostWarnings({ lab: lab.request.name, hosts, primary, nodeOf }, lasts);
-      const servicesOf = ({ node, answers, status }: AgentFacts) => [
+      const warningsAboutHosts = hostWarnings(
+        { lab: lab.request.name, hosts, primary, nodeOf: findNodeByHostName },
+        lasts,
+      );
+      const listServices = ({ node, answers, status }: AgentFacts) => [
         ...(answers ? ['openattic'] : []),
         ...(answers && status?.mirrors != null ? ['drbd'] : []),
         ...(database.services.get(node) ?? []),
@@ -49,8 +55,8 @@ export function watchOpenattic(lab: ObservedLab, subject: PostgresSubject): Watc
         possibleMembers: possibleHosts(facts),
         clients: members.map(({ name }) => name),
         entities: { ...objects, entities: [...objects.entities, ...mirrorEntities(facts)] },
-        services: new Map(facts.map((agent) => [agent.node, servicesOf(agent)])),
-        warnings: [...ofHosts, ...database.warnings, ...mirrorWarnings(facts)],
+        services: new Map(facts.map((agent) => [agent.node, listServices(agent)])),
+        warnings: [...warningsAboutHosts, ...database.warnings, ...mirrorWarnings(facts)],
       };
     },
   };
