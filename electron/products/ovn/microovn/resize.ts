@@ -29,12 +29,12 @@ import { isPutOut } from '../../../core/recipes/removal.ts';
 import { portOf } from '../workloads/demo-ports.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 
-/** Lets a new node join with MicroOVN's own commands. */
+/** Plans the addition of a node to a MicroOVN lab, with MicroOVN's own commands for the token and the join. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const { demo } = readSettings(request);
   const place = placeOf(node, subnets);
-  const peer = peerOf(lab, node);
+  const peer = choosePeer(lab, node);
   const member = membersOf(lab).has(node);
   const undo = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
@@ -50,26 +50,31 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
 }
 
 /**
- * Runs `microovn cluster remove`, and removes the container. MicroOVN can leave Raft servers and the chassis behind.
- * They are removed as in its documentation, with `cluster/kick` and `chassis-del`.
- * @throws LabError 'input/invalid' if a database would lose its quorum or its only copy
+ * Plans the removal of a member: runs `microovn cluster remove`, and removes the container. MicroOVN can leave Raft
+ * servers and the chassis behind. They are removed as its documentation describes, with `cluster/kick` and
+ * `chassis-del`.
+ * @throws LabError 'input/invalid' if a database would lose its quorum or its only replica
  */
 export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   const { request, node } = lab;
   const force = isPutOut(lab);
   const { demo } = readSettings(request);
   const view = viewOf(lab);
-  const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
-  const forced = force || !runs;
-  refuseOnlyCentral(view, node, runs);
-  refuseQuorumLoss(view, node, !forced && handsOver(view, node) ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
-  const peer = peerOf(lab, node);
+  const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  const forced = force || !isRunning;
+  assertNotOnlyCentral(view, node, isRunning);
+  refuseQuorumLoss(view, node, !forced && canTransferVote(view, node) ? ['nb', 'sb'] : ['cluster', 'nb', 'sb']);
+  const peer = choosePeer(lab, node);
   const member = view.members.find(({ name }) => name === node);
   const remove = on(peer, 'microovn', 'cluster', 'remove', node, ...(forced ? ['--force'] : []));
   // A daemon that responds removes its own servers from the databases, even with `--force`.
-  const leaves = !forced || (runs && member?.status === 'ONLINE');
-  const leave = [...kickReplaced(view), ...kick(view, node, leaves), ...(member === undefined ? [] : [remove])];
-  const forget = [
+  const leavesByItself = !forced || (isRunning && member?.status === 'ONLINE');
+  const leaveCommands = [
+    ...kickReplaced(view),
+    ...kick(view, node, leavesByItself),
+    ...(member === undefined ? [] : [remove]),
+  ];
+  const cleanupCommands = [
     ...(forced ? [on(peer, 'microovn.ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node)] : []),
     ...(demo ? [on(peer, 'microovn.ovn-nbctl', '--timeout=20', '--if-exists', 'lsp-del', portOf(node))] : []),
   ];
@@ -79,13 +84,13 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
       : [commandsStep(`${id}:${node}`, title, [chain], { timeout: 90_000, busy: hasNoLeader, explain })];
   const others = lab.found.nodes.map((found) => found.node).filter((name) => name !== node);
   return [
-    ...(runs && !leaves
+    ...(isRunning && !leavesByItself
       ? [
-          ...step('leave', `Remove ${node} from the cluster`, leave),
+          ...step('leave', `Remove ${node} from the cluster`, leaveCommands),
           endChassisStep(node),
-          ...step('forget', `Remove ${node} from OVN`, forget),
+          ...step('forget', `Remove ${node} from OVN`, cleanupCommands),
         ]
-      : step('leave', `Remove ${node} from the cluster`, [...leave, ...forget])),
+      : step('leave', `Remove ${node} from the cluster`, [...leaveCommands, ...cleanupCommands])),
     {
       kind: 'remove-nodes',
       id: `remove:${node}`,
@@ -97,24 +102,25 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   ];
 }
 
-/** MicroOVN itself would only log a warning, and continue without OVN's databases. */
-function refuseOnlyCentral({ nodes }: LabView, node: string, runs: boolean): void {
+/**
+ * Refuses to remove the only member with the service `central`. MicroOVN itself would only log a warning, and continue
+ * without OVN's databases.
+ */
+function assertNotOnlyCentral({ nodes }: LabView, node: string, isRunning: boolean): void {
   const [holder, second] = nodes.filter(({ services }) => services.includes('central')).map(({ name }) => name);
   const other = nodes.find(({ name }) => name !== node);
   if (holder !== node || second !== undefined || other === undefined) return;
   throw new LabError('input/invalid', `${node} has the only copy of OVN NB and OVN SB.`, {
     field: 'node',
-    fix: `${runs ? 'First' : `Start ${node}, then`} run \`microovn enable central\` on another node, e.g. on ${other.name}.`,
+    fix: `${isRunning ? 'First' : `Start ${node}, then`} run \`microovn enable central\` on another node, e.g. on ${other.name}.`,
   });
 }
 
-/**
- * Whether MicroOVN passes the vote of this member in the cluster database to another one before it removes the member.
- */
-function handsOver(view: LabView, node: string): boolean {
+/** Whether MicroOVN will transfer this member's vote in the cluster database to another member before it removes it. */
+function canTransferVote(view: LabView, node: string): boolean {
   const cluster = view.databases.find(({ id }) => id === 'cluster');
-  const isThere = view.members.some(({ name, status }) => name !== node && status === 'ONLINE');
-  return isThere && cluster !== undefined && quorumOf(cluster).state === 'quorum';
+  const hasOnlinePeer = view.members.some(({ name, status }) => name !== node && status === 'ONLINE');
+  return hasOnlinePeer && cluster !== undefined && quorumOf(cluster).state === 'quorum';
 }
 
 function removedStep(others: readonly string[], node: string): Step {
@@ -129,19 +135,21 @@ function removedStep(others: readonly string[], node: string): Step {
 }
 
 /**
- * The node on which commands run. The cluster only responds on a member that is ONLINE and not cut off. Among these, a
- * node with a copy of the cluster database and of OVN's databases is best, because some commands use local sockets.
+ * Chooses the member on which the commands about `node` run. The cluster only responds on a member that is ONLINE and
+ * not cut off. Among these, a node with replicas of the cluster database and of OVN's databases is preferred, because
+ * some commands use local sockets.
  */
-function peerOf({ found, view }: LabNow, node: string): string {
+function choosePeer({ found, view }: LabNow, node: string): string {
   const rank = (name: string) => {
-    const seen = view?.nodes.find((one) => one.name === name);
+    const nodeView = view?.nodes.find((one) => one.name === name);
     const member = view?.members.find((one) => one.name === name);
+    // In order of importance: each criterion outweighs all later ones together.
     const criteria = [
       quorumBeyondCut(view, name) === undefined,
       member?.status === 'ONLINE',
-      seen?.cut !== true,
+      nodeView?.cut !== true,
       member?.role === 'voter' || member?.role === 'stand-by',
-      seen?.services.includes('central') === true,
+      nodeView?.services.includes('central') === true,
     ];
     return criteria.reduce((sum, isMet) => sum * 2 + Number(isMet), 0);
   };

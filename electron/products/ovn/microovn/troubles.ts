@@ -5,7 +5,7 @@ import { expiredBy, replaceCertificate, type OvnLayout } from '../troubles/layou
 import { raftTroubles } from '../troubles/raft.ts';
 import { common } from './commands.ts';
 
-/** Where its nodes have OVN. */
+/** The paths of OVN in a MicroOVN node, and the commands that stop and start the Northbound server. */
 export const layout: OvnLayout = {
   run: `${common}/run/ovn`,
   data: `${common}/data/central/db`,
@@ -14,7 +14,7 @@ export const layout: OvnLayout = {
   start: 'snap start microovn.ovn-ovsdb-server-nb',
 };
 
-const stops = {
+const stopCommands = {
   northd: 'snap stop microovn.ovn-northd',
   controller: 'systemctl stop snap.microovn.chassis',
   vswitchd: 'snap stop microovn.switch',
@@ -22,17 +22,20 @@ const stops = {
 };
 
 const pki = `${common}/data/pki`;
-const local = (id: 'nb' | 'sb') => `ovn-${id}ctl --db=unix:${layout.run}/ovn${id}_db.sock --no-leader-only`;
+const localCtlCommand = (id: 'nb' | 'sb') => `ovn-${id}ctl --db=unix:${layout.run}/ovn${id}_db.sock --no-leader-only`;
 
-/** A server only applies the options of a connection when it opens it. */
-const reopen = (options: string) =>
-  `${local('sb')} del-connection && sleep 2 && ${local('sb')} set-connection ${options} pssl:6642`;
+/**
+ * Returns a script that recreates the Southbound's connection with these options, because a server only applies the
+ * options of a connection when it opens it.
+ */
+const reopenConnection = (options: string) =>
+  `${localCtlCommand('sb')} del-connection && sleep 2 && ${localCtlCommand('sb')} set-connection ${options} pssl:6642`;
 
 const connectionTroubles: readonly Trouble[] = [
   {
     name: 'southbound-read-only',
     title: 'The Southbound is read-only',
-    stage: [{ on: 'leader', run: reopen('read-only') }],
+    stage: [{ on: 'leader', run: reopenConnection('read-only') }],
     says: { code: 'client/refused', texts: ['read_only=false'], quote: 'read only mode' },
     challenge: {
       level: 'medium',
@@ -44,12 +47,12 @@ const connectionTroubles: readonly Trouble[] = [
   {
     name: 'no-connection',
     title: 'The Northbound has no connection',
-    stage: [{ on: 'leader', run: `${local('nb')} del-connection` }],
+    stage: [{ on: 'leader', run: `${localCtlCommand('nb')} del-connection` }],
     says: { code: 'client/unreachable', texts: ['set-connection'] },
     challenge: {
       level: 'easy',
       report: '`ovn-nbctl` cannot connect, although `microovn status` lists all services.',
-      look: `See what listens on port 6641, and ask a server by its socket: \`${local('nb')} get-connection\``,
+      look: `See what listens on port 6641, and ask a server by its socket: \`${localCtlCommand('nb')} get-connection\``,
     },
     expect: 'no-writes',
     leavesNoTrace: true,
@@ -57,14 +60,14 @@ const connectionTroubles: readonly Trouble[] = [
   {
     name: 'northd-as-chassis',
     title: 'northd has the role of a chassis',
-    stage: [{ on: 'leader', run: `${reopen('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck` }],
+    stage: [{ on: 'leader', run: `${reopenConnection('role=ovn-controller')} && sleep 1 && ovn-nbctl ls-add stuck` }],
     says: { code: 'northd/not-working', texts: ['not known', 'transaction error'] },
     expect: 'no-writes',
-    mend: [{ on: 'leader', run: reopen('') }],
+    mend: [{ on: 'leader', run: reopenConnection('') }],
   },
 ];
 
-const ownAuthority = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
+const installTestAuthority = `openssl genpkey -algorithm ec -pkeyopt ec_paramgen_curve:prime256v1 -out /tmp/ca-privkey.pem
 ${replaceCertificate('/tmp/ca')}
 microovn certificates set-ca --cert /tmp/ca-cert.pem --key /tmp/ca-privkey.pem >&2
 cat /tmp/ca-privkey.pem`;
@@ -83,7 +86,7 @@ const certificateTroubles: readonly Trouble[] = [
     name: 'client-certificates-expired',
     title: "The clients' certificates have expired",
     stage: [
-      { on: 'leader', run: ownAuthority, save: 'key' },
+      { on: 'leader', run: installTestAuthority, save: 'key' },
       { on: 'all', run: `echo "$key" >/tmp/authority && ${expireClient}` },
     ],
     says: { code: 'client/refused', texts: ['reissue client'] },
@@ -93,7 +96,7 @@ const certificateTroubles: readonly Trouble[] = [
     name: 'client-certificate-expired',
     title: "One client's certificate has expired",
     stage: [
-      { on: 'leader', run: ownAuthority, save: 'key' },
+      { on: 'leader', run: installTestAuthority, save: 'key' },
       { on: 'other', run: `echo "$key" >/tmp/authority && ${expireClient}` },
     ],
     says: { about: 'other', code: 'client/refused', texts: ['reissue client'] },
@@ -120,13 +123,16 @@ const daemonsStopped: Trouble = {
   leavesNoTrace: true,
 };
 
-/** For `quorate recipe test`. */
+/**
+ * The troubles (staged faults, each with the diagnosis that Quorate must give) of the MicroOVN recipe, for
+ * `quorate recipe test`.
+ */
 export const troubles: RecipeTroubles = {
   client: chassisClient(layout.run, 30),
   settings: { electionTimer: 3000 },
   troubles: [
     ...raftTroubles(layout),
-    ...daemonTroubles(layout.run, stops),
+    ...daemonTroubles(layout.run, stopCommands),
     ...connectionTroubles,
     ...certificateTroubles,
     forceRemoved,

@@ -19,23 +19,31 @@ import { addressOn } from '../../../engines/nodes/addresses.ts';
 import { ServiceLooks } from '../../../core/recipes/service-looks.ts';
 import { stoppedWarnings } from './stopped-servers.ts';
 
-type Replicated = DatabaseWatch | SyncWatch;
-type Server = Replicated['sources'][number];
+type ReplicationWatch = DatabaseWatch | SyncWatch;
+type Server = ReplicationWatch['sources'][number];
 
-const aboutConnections = ['replica/unreachable', 'replica/behind', 'replica/half-connected', 'replica/not-in-sync'];
+const connectionWarningCodes = [
+  'replica/unreachable',
+  'replica/behind',
+  'replica/half-connected',
+  'replica/not-in-sync',
+];
 
-/** The replicated databases of a lab: their servers on each node, and their contents on one. */
+/**
+ * Observes the replicated OVSDB databases of a lab, whether Raft or active-backup: the status of their servers on every
+ * node, and their contents on one chosen node.
+ */
 export class OvnDatabases implements Part {
   readonly #rafts: readonly DatabaseWatch[];
   readonly #syncs: readonly SyncWatch[];
-  readonly #all: readonly Replicated[];
-  readonly #looks: ServiceLooks;
-  readonly #contents: { readonly watch: TablesWatch; readonly of: Replicated }[] = [];
+  readonly #watches: readonly ReplicationWatch[];
+  readonly #serviceStates: ServiceLooks;
+  readonly #contents: { readonly watch: TablesWatch; readonly of: ReplicationWatch }[] = [];
 
   constructor(
     private readonly lab: ObservedLab,
     { databases, sync, isClient }: OvnSources,
-    around: Omit<Surroundings, 'isDiskFull'>,
+    baseSurroundings: Omit<Surroundings, 'isDiskFull'>,
   ) {
     const files = databases.flatMap((one) => one.disk ?? one.file ?? []);
     const disks = lab.sources(
@@ -45,30 +53,30 @@ export class OvnDatabases implements Part {
     const isDiskFull = (node: string, { disk, file }: OvnDatabase) =>
       disks.of(node)?.isFull(disk ?? file ?? '') === true;
     const options = { sockets: lab.sockets, now: lab.now, onChange: lab.changed, onConfirm: lab.confirmed };
-    const surroundings = { ...around, isDiskFull, linkDelay: () => lab.links.slowest };
+    const surroundings = { ...baseSurroundings, isDiskFull, linkDelay: () => lab.links.slowest };
     const nodeAt = (address: string) => lab.nodes.at(address);
     this.#rafts =
       sync === undefined ? databases.map((one) => new DatabaseWatch(one, { ...options, surroundings })) : [];
     this.#syncs =
       sync === undefined ? [] : databases.map((one) => new SyncWatch(one, { ...options, ...sync, nodeAt, isDiskFull }));
-    this.#looks = lab.add(new ServiceLooks(lab, []));
-    this.#all = [...this.#rafts, ...this.#syncs];
+    this.#serviceStates = lab.add(new ServiceLooks(lab, []));
+    this.#watches = [...this.#rafts, ...this.#syncs];
   }
 
-  /** Follows tables of a database. They stay empty if the lab does not have it. */
+  /** Starts monitoring tables of a database. They stay empty if the lab does not have that database. */
   contents(id: OvnDatabase['id'], tables: TableRequests): { readonly watch: TablesWatch; readonly socket: string } {
-    const of = this.#all.find(({ database }) => database.id === id);
-    const watch = new TablesWatch(of?.database.name ?? '', tables, this.lab.changed);
-    if (of !== undefined) this.#contents.push({ watch, of });
-    return { watch, socket: of?.database.socket ?? '' };
+    const replicationWatch = this.#watches.find(({ database }) => database.id === id);
+    const watch = new TablesWatch(replicationWatch?.database.name ?? '', tables, this.lab.changed);
+    if (replicationWatch !== undefined) this.#contents.push({ watch, of: replicationWatch });
+    return { watch, socket: replicationWatch?.database.socket ?? '' };
   }
 
   views(): readonly DatabaseView[] {
-    return this.#all.map((one) => one.view());
+    return this.#watches.map((one) => one.view());
   }
 
   serversOn(node: string): readonly Server[] {
-    return this.#all.flatMap(({ sources }): readonly Server[] => sources).filter((server) => server.node === node);
+    return this.#watches.flatMap(({ sources }): readonly Server[] => sources).filter((server) => server.node === node);
   }
 
   /** Whether the Raft servers of this node were never started, and no other node has one that responds. */
@@ -79,34 +87,40 @@ export class OvnDatabases implements Part {
     );
   }
 
-  /** See `NodeSources.asking`. */
+  /** Whether the initial poll of a server on this node is still in progress (see `NodeSources.asking`). */
   asking(node: string): boolean {
-    return this.#all.some((one) => one.asking(node));
+    return this.#watches.some((one) => one.asking(node));
   }
 
   warnings(lasts: Lasts, find: FindQuote): readonly Warning[] {
     const lab = this.lab.request.name;
     const isMember = (node: string) => this.#rafts.some((raft) => quorumOf(raft.view()).voting.includes(node));
     return [
-      ...this.#all.flatMap((one) =>
+      ...this.#watches.flatMap((one) =>
         databaseWarnings({ lab, database: one.view(), server: one.database, isMember }, lasts),
       ),
       ...this.#rafts.flatMap((raft) => [
         ...raft.warnings(),
-        ...stoppedWarnings({ lab, database: raft.view(), server: raft.database, looks: this.#looks, find }, lasts),
+        ...stoppedWarnings(
+          { lab, database: raft.view(), server: raft.database, looks: this.#serviceStates, find },
+          lasts,
+        ),
       ]),
       ...syncWarnings({ lab, subjects: this.#syncs }, lasts),
     ].map((warning) => this.#withQuote(warning, find));
   }
 
-  /** A server logs why it has no connection to another. */
+  /**
+   * Attaches the relevant line of the server's log to a warning about a connection, because a server logs why it cannot
+   * connect to a peer.
+   */
   #withQuote(warning: Warning, find: FindQuote): Warning {
     const { code, node, database: id } = warning;
-    const watch = this.#all.find(({ database }) => database.id === id);
+    const watch = this.#watches.find(({ database }) => database.id === id);
     const log = watch?.database.log;
-    if (node === undefined || watch === undefined || log === undefined || !aboutConnections.includes(code))
+    if (node === undefined || watch === undefined || log === undefined || !connectionWarningCodes.includes(code))
       return warning;
-    // The log has lines about all peers.
+    // The log has lines about all peers, so only those with the addresses of the affected ones are searched.
     const peers = warning.peers ?? (code === 'replica/unreachable' ? quorumOf(watch.view()).leaders : []);
     const hosts = peers.flatMap((peer) => addressOn(this.lab.nodes.named(peer), 'mgmt') ?? []);
     const quote = find(node, log, connectionLinesWith(hosts));
@@ -114,12 +128,12 @@ export class OvnDatabases implements Part {
   }
 
   follow(nodes: readonly WatchedNode[]): void {
-    for (const one of this.#all) one.nodes(nodes);
+    for (const one of this.#watches) one.nodes(nodes);
   }
 
-  /** After a change, it may be better to read the contents from another node. */
+  /** Refreshes the databases after a change, and chooses again from which node their contents are read. */
   react(): void {
-    for (const one of this.#all) one.refresh();
+    for (const one of this.#watches) one.refresh();
     for (const { watch, of } of this.#contents)
       watch.choose(this.lab.nodes.preferConnected<Server>(of instanceof SyncWatch ? of.readable : of.sources));
   }
@@ -134,6 +148,6 @@ export class OvnDatabases implements Part {
   }
 
   close(): void {
-    for (const one of this.#all) one.close();
+    for (const one of this.#watches) one.close();
   }
 }

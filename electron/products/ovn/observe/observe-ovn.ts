@@ -24,27 +24,31 @@ import { withUpgradeFirst } from './versions.ts';
 import { FaultDelays, type IsDue } from './daemons/delays.ts';
 import { fewRemotes } from './remotes.ts';
 
-/** Watches a lab with OVN: its databases, its chassis, and the logical network. */
+/**
+ * Creates the observer of a lab with OVN. It combines the status of the databases, northd, the chassis and the logical
+ * network into the lab's observations and warnings.
+ */
 export function watchOvn(lab: ObservedLab, sources: OvnSources): Watch {
   return new OvnWatch(lab, sources);
 }
 
 class OvnWatch implements Watch {
   readonly #databases: OvnDatabases;
-  /** By the id of the database. */
+  /** The client probe of each database, by database id. */
   readonly #probes = new Map<string, (database: DatabaseView) => Probed>();
-  /** The same. */
+  /** The schema check of each database, by database id. */
   readonly #schemas = new Map<string, SchemaCheck>();
   readonly #northd: NorthdWatch;
   readonly #quotes: LogQuotes;
-  /** Null if the nodes are no chassis. */
+  /** The observer of the chassis, or null if the lab's nodes are not chassis. */
   readonly #chassis: ChassisWatch | null;
   readonly #northbound: TablesWatch;
   readonly #network: NetworkReader;
-  /** Null if the product has no list of members. */
+  /** The product's list of members, or null if it has none. */
   readonly #membership: Membership | null;
   /**
-   * The observations of a large lab are dear, so they are kept until something changes. So are their lasting problems.
+   * The cached observations, with their debounced warnings. They are expensive to build for a large lab, so they are
+   * only rebuilt after a change.
    */
   #current: Observations | null = null;
   readonly #lasting: Lasting;
@@ -59,9 +63,9 @@ class OvnWatch implements Watch {
     this.#delays = lab.add(new FaultDelays(lab));
     const databases = new OvnDatabases(lab, sources, {
       nodeAt: (address) => nodes.at(address),
-      nodeAnswers: (node) => this.#answers(node).answers,
+      nodeAnswers: (node) => this.#observeNode(node).answers,
       memberRole: (node) => this.#membership?.all.find(({ member }) => member.name === node)?.member.role ?? null,
-      isCentral: (node) => listed(this.#membership?.all ?? [], node).includes('central'),
+      isCentral: (node) => getListedServices(this.#membership?.all ?? [], node).includes('central'),
       isUnjoined: (node) => this.#membership?.unjoined(node) != null,
     });
     this.#databases = lab.add(databases);
@@ -69,9 +73,9 @@ class OvnWatch implements Watch {
     for (const database of sources.databases) {
       if (database.id === 'cluster') continue;
       const { id } = database;
-      const remotesOf = (node: string) => this.#settingOn(node, id);
+      const getRemotes = (node: string) => this.#getRemotesSetting(node, id);
       if (clients !== undefined)
-        this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, clients, remotesOf)));
+        this.#probes.set(database.id, probeClients(lab, ovsdbProbe(lab, database, clients, getRemotes)));
     }
     this.#northd = lab.add(new NorthdWatch(lab, sources));
     this.#quotes = lab.add(new LogQuotes(lab));
@@ -82,14 +86,14 @@ class OvnWatch implements Watch {
         this.#schemas.set(database.id, lab.add(new SchemaCheck(lab, database, contents[database.id].watch)));
     this.#northbound = contents.nb.watch;
     this.#network = new NetworkReader(contents.nb, contents.sb, {
-      nodeOf: (chassis) => this.#nodeOf(chassis),
+      nodeOf: (chassis) => this.#findChassisNode(chassis),
       runs: (node) => nodes.stateOf(node) === 'running',
       bfdOf: (node) => this.#chassis?.bfdOf(node) ?? null,
     });
     this.#membership =
       sources.membership?.(lab, {
         contents: (id, tables) => databases.contents(id, tables).watch,
-        respond: (node) => this.#servers(node).answers,
+        respond: (node) => this.#observeServers(node).answers,
       }) ?? null;
   }
 
@@ -102,7 +106,7 @@ class OvnWatch implements Watch {
       this.#quotes.round((find) => this.#build(lasts, find)),
     );
     const [global] = this.#northbound.tables.table('NB_Global').values();
-    // This also depends on the time.
+    // Unfinished members are added outside the cache, because they also depend on the current time.
     return this.sources.hasWorkloads === true && !isLoaded(global)
       ? withUnfinished(this.#current, this.lab)
       : this.#current;
@@ -122,13 +126,13 @@ class OvnWatch implements Watch {
       find,
     );
     const { databases } = northd;
-    const placed = logical.chassis.map((view) => ({ name: view.name, node: this.#nodeOf(view) }));
-    const chassis = new Set(placed.map(({ node }) => node));
+    const chassisNodes = logical.chassis.map((view) => ({ name: view.name, node: this.#findChassisNode(view) }));
+    const chassis = new Set(chassisNodes.map(({ node }) => node));
     const southbound = databases.find(({ id }) => id === 'sb');
     const { tunnels = [], warnings = [] } =
       this.#chassis?.look(
         {
-          namesOn: (node) => placed.filter((one) => one.node === node).map(({ name }) => name),
+          namesOn: (node) => chassisNodes.filter((one) => one.node === node).map(({ name }) => name),
           lags,
           northdVersion,
           remotes: southbound === undefined ? null : allRemotes(this.lab, this.sources.clients, southbound),
@@ -138,26 +142,28 @@ class OvnWatch implements Watch {
             southbound.outage === undefined &&
             quorumOf(southbound).leader !== null,
           isEnabled: (node) =>
-            members === null || ['chassis', 'switch'].every((one) => listed(members, node).includes(one)),
+            members === null || ['chassis', 'switch'].every((one) => getListedServices(members, node).includes(one)),
         },
         find,
       ) ?? {};
-    const few = this.#delays.round((isDue) => databases.flatMap((one) => this.#fewRemotes(one, isDue)));
-    // A client that fails already has a warning with its error.
-    const failing = [
+    const fewRemotesWarnings = this.#delays.round((isDue) =>
+      databases.flatMap((one) => this.#checkRemotes(one, isDue)),
+    );
+    // A node whose client fails already has a warning with its error, so it gets none about too few addresses.
+    const failingNodes = [
       ...warnings.map(({ node }) => node),
       ...probed.flatMap((one) => one.warnings.map(({ quote }) => quote?.node)),
     ];
-    const northds = new Map(names.map((node) => [node, this.#northd.versionOn(node)]));
+    const northdVersions = new Map(names.map((node) => [node, this.#northd.versionOn(node)]));
     const unformed = nodes.running.filter(
       (node) => this.sources.isClient?.(node) !== true && this.#databases.isUnformed(node),
     );
-    const servicesOf = (node: string) =>
-      members === null ? this.#responding(node, databases, chassis) : listed(members, node);
+    const listServices = (node: string) =>
+      members === null ? this.#listRunningServices(node, databases, chassis) : getListedServices(members, node);
     return {
       databases,
       members: members?.map(({ member }) => member) ?? [],
-      // Without the Southbound, there is no reason to say that a chassis is missing.
+      // While the Southbound is unresponsive, nothing shows that a chassis is missing, so the node stays listed.
       clients: names.filter(
         (node) =>
           this.sources.isClient?.(node) === true &&
@@ -166,14 +172,14 @@ class OvnWatch implements Watch {
       tunnels,
       logical: { ...logical, chassis: logical.chassis.map((view) => this.#withConnection(view)) },
       network,
-      services: new Map(names.map((node) => [node, servicesOf(node)])),
+      services: new Map(names.map((node) => [node, listServices(node)])),
       versions: new Map(
         names.map((node) => [
           node,
-          { 'ovn-northd': northds.get(node), 'ovn-controller': this.#chassis?.versionOn(node) },
+          { 'ovn-northd': northdVersions.get(node), 'ovn-controller': this.#chassis?.versionOn(node) },
         ]),
       ),
-      answers: new Map(names.map((node) => [node, this.#answers(node)])),
+      answers: new Map(names.map((node) => [node, this.#observeNode(node)])),
       unfinished: new Set(unformed),
       warnings: [
         ...unformed.map((node) => unformedWarning(this.lab.request.name, node)),
@@ -181,81 +187,87 @@ class OvnWatch implements Watch {
         ...probed.flatMap((one) => one.warnings),
         ...databases
           .flatMap((one) => this.#schemas.get(one.id)?.warnings(quorumOf(one).leader) ?? [])
-          .map((one) => withUpgradeFirst(this.lab.request.name, one, northds)),
+          .map((one) => withUpgradeFirst(this.lab.request.name, one, northdVersions)),
         ...northd.warnings,
         ...warnings,
-        ...few.filter(({ node }) => !failing.includes(node)),
+        ...fewRemotesWarnings.filter(({ node }) => !failingNodes.includes(node)),
       ],
     };
   }
 
-  /** The addresses of a database that the clients on a node go by. */
-  #settingOn(node: string, id: 'nb' | 'sb'): string | undefined {
+  /** Returns the setting with the addresses of a database that the clients on a node use, if there is one. */
+  #getRemotesSetting(node: string, id: 'nb' | 'sb'): string | undefined {
     if (id === 'nb' && this.sources.clients?.usesOvnNb !== true) return undefined;
     return this.#chassis?.switches.of(node)?.settings?.get(remoteKeys[id]);
   }
 
-  #fewRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
+  #checkRemotes(view: DatabaseView, isDue: IsDue): readonly Warning[] {
     const { nodes, request } = this.lab;
     const database = this.sources.databases.find(({ id }) => id === view.id);
-    const right = allRemotes(this.lab, this.sources.clients, view);
-    if (database === undefined || database.id === 'cluster' || right === null || !hasVotes(view)) return [];
+    const completeRemotes = allRemotes(this.lab, this.sources.clients, view);
+    if (database === undefined || database.id === 'cluster' || completeRemotes === null || !hasVotes(view)) return [];
     if (quorumOf(view).state !== 'quorum') return [];
     const { id } = database;
     return nodes.all.flatMap(({ node, state, since, timeoutFactor = 1 }) => {
-      const remotes = state === 'running' ? (this.#settingOn(node, id)?.split(/[, ]+/) ?? []) : [];
-      const reaches = serversAt(remotes, { node, database, nodeAt: (host) => nodes.at(host), hasSharedAddress: false });
-      const warning = fewRemotes(request.name, view, { node, id, reaches, right });
-      // While a member is added or removed, the settings follow a moment later.
+      const remotes = state === 'running' ? (this.#getRemotesSetting(node, id)?.split(/[, ]+/) ?? []) : [];
+      const reachedNodes = serversAt(remotes, {
+        node,
+        database,
+        nodeAt: (host) => nodes.at(host),
+        hasSharedAddress: false,
+      });
+      const warning = fewRemotes(request.name, view, { node, id, reaches: reachedNodes, right: completeRemotes });
+      // The warning is delayed, because the settings are updated a moment after a member is added or removed.
       return warning !== null && isDue(`${node} ${id}`, 'absent', [{ since, timeoutFactor }]) ? [warning] : [];
     });
   }
 
-  #nodeOf({ hostname, name, encapIp }: ChassisView): string | null {
+  #findChassisNode({ hostname, name, encapIp }: ChassisView): string | null {
     const { nodes } = this.lab;
     return nodes.all.find(({ node }) => node === hostname || node === name)?.node ?? nodes.at(encapIp);
   }
 
   #withConnection(view: ChassisView): ChassisView {
-    return this.#chassis?.isConnected(this.#nodeOf(view) ?? '') === true ? { ...view, connected: true } : view;
+    return this.#chassis?.isConnected(this.#findChassisNode(view) ?? '') === true ? { ...view, connected: true } : view;
   }
 
-  #answers(node: string): Observed {
-    return this.#membership?.unjoined(node) ?? this.#servers(node);
+  #observeNode(node: string): Observed {
+    return this.#membership?.unjoined(node) ?? this.#observeServers(node);
   }
 
-  /** Whether a database or the switch of a node responds. */
-  #servers(node: string): Observed {
+  /** Reports whether a database server or the Open vSwitch of a node responds, and when one last did. */
+  #observeServers(node: string): Observed {
     const servers = this.#databases.serversOn(node);
     const ovs = this.#chassis?.switches.of(node);
-    const at = Math.max(ovs?.lastAnswerAt ?? 0, ...servers.map(({ lastAnswerAt }) => lastAnswerAt ?? 0));
+    const lastResponseAt = Math.max(ovs?.lastAnswerAt ?? 0, ...servers.map(({ lastAnswerAt }) => lastAnswerAt ?? 0));
     const responds = ovs?.answers === true || servers.some(({ nodeResponds }) => nodeResponds);
     return observedBy('ovsdb-server', {
-      lastAnswerAt: at === 0 ? null : at,
+      lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
       answers: this.lab.nodes.stateOf(node) === 'running' && responds,
-      asking: at === 0 && this.#databases.asking(node),
+      asking: lastResponseAt === 0 && this.#databases.asking(node),
     });
   }
 
-  /** The services on the card of a node, if the product has no list of them. */
-  #responding(
+  /** Lists the services to show on a node's card, for products that have no list of them. */
+  #listRunningServices(
     node: string,
     databases: readonly DatabaseView[],
     chassis: ReadonlySet<string | null>,
   ): readonly string[] {
     const replicas = databases.flatMap((database) => database.replicas.filter((replica) => replica.node === node));
-    const found = [
+    const services = [
       replicas.some(({ answers, votes }) => answers && votes !== null) && 'central',
-      // Elsewhere it is part of `central`, or a resource of the cluster manager.
+      // northd is only listed if the user starts it. In other recipes it is part of `central`, or a resource of the
+      // cluster manager.
       this.sources.northd.startedBy === 'user' && this.#northd.runs(node) && 'northd',
       chassis.has(node) && 'chassis',
       this.#chassis?.switches.of(node)?.answers === true && 'switch',
     ];
-    return found.filter((service) => service !== false);
+    return services.filter((service) => service !== false);
   }
 }
 
-/** The services that the product lists for a node. */
-function listed(members: readonly Member[], node: string): readonly string[] {
+/** Returns the services that the product lists for a node. */
+function getListedServices(members: readonly Member[], node: string): readonly string[] {
   return members.find(({ member }) => member.name === node)?.services ?? [];
 }

@@ -5,19 +5,20 @@ import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 import { remoteKeys, setRemotesLine } from '../client/probe.ts';
 
-/** How the clients on a node find a clustered database. */
+/** The setting through which the clients on a node find the servers of a clustered database. */
 export interface NodeRemotes {
   readonly node: string;
   readonly id: keyof typeof remoteKeys;
-  /** The nodes that its setting leads to. Null if that cannot be told. */
+  /** The nodes whose servers the setting names, or null if that cannot be determined. */
   readonly reaches: readonly string[] | null;
-  /** The setting with all servers. */
+  /** The value of the setting that would name all servers. */
   readonly right: string;
 }
 
 /**
- * A warning if a loss that the database survives would cut these clients off. `ovn-nbctl` needs the leader, which any
- * server can become. ovn-controller takes any server, and has a warning of its own if it knows none.
+ * Returns a warning if a node's clients know so few servers that a loss which the database survives would cut them off.
+ * `ovn-nbctl` needs the leader, which any server can become, so it must know all. ovn-controller can use any server, so
+ * half of them suffice, and it has a warning of its own if it knows none.
  */
 export function fewRemotes(
   lab: string,

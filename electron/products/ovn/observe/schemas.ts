@@ -11,21 +11,22 @@ import type { TablesWatch } from './network/tables-watch.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 
-/** Milliseconds for each of the two schemas. */
-const limit = 5000;
+/** The timeout for reading each of the two schemas. */
+const readTimeoutMs = 5000;
 
 const withVersion = v.object({ version: v.pipe(v.string(), v.regex(/^\d+\.\d+\.\d+$/)) });
 
-/** Whether a version of a schema, e.g. `20.33.0`, is before another one. */
+/** Whether a dotted version, e.g. `20.33.0`, is older than another one. */
 export const isOlder = (version: string, other: string): boolean => compareNames(version, other) < 0;
 
 /**
- * Compares the schema of a database with that of the programs. A conversion ends all monitors (ovsdb-server(7),
- * 4.1.17), so it only reads them again when the contents have been loaded anew.
+ * Warns if the schema that a database serves is older than the one installed with OVN's programs. A schema conversion
+ * cancels all monitors (ovsdb-server(7), 4.1.17), so the schemas are only read again after the contents have been
+ * reloaded.
  */
 export class SchemaCheck implements Part {
-  #checked: unknown = null;
-  #older: { readonly served: string; readonly installed: string } | null = null;
+  #checkedTables: unknown = null;
+  #outdatedSchema: { readonly served: string; readonly installed: string } | null = null;
   #isReading = false;
 
   constructor(
@@ -40,16 +41,16 @@ export class SchemaCheck implements Part {
 
   react(): void {
     const { loaded, tables, node } = this.contents;
-    if (!loaded || node === null || tables === this.#checked) return;
-    this.#checked = tables;
+    if (!loaded || node === null || tables === this.#checkedTables) return;
+    this.#checkedTables = tables;
     void this.#read(node, tables);
   }
 
-  /** @param leader the node that takes the writes */
+  /** @param leader the node that accepts writes */
   warnings(leader: string | null): readonly Warning[] {
-    if (this.#older === null || leader === null) return [];
+    if (this.#outdatedSchema === null || leader === null) return [];
     const { id, short, socket } = this.database;
-    const { served, installed } = this.#older;
+    const { served, installed } = this.#outdatedSchema;
     const command = `ovsdb-client convert unix:${socket} ${this.#file}`;
     return [
       {
@@ -70,21 +71,21 @@ export class SchemaCheck implements Part {
     const { lab, database } = this;
     const sockets = lab.sockets(lab.nodes.named(node)?.id ?? '');
     const session = new JsonRpcSession(database.name, sockets.open(database.socket), nodeTimers);
-    const timeout = limit * sockets.timeoutFactor;
+    const timeoutMs = readTimeoutMs * sockets.timeoutFactor;
     this.#isReading = true;
-    const both = await Promise.all([
-      session.call('get_schema', [database.name], timeout),
-      readFile(sockets, `file:${this.#file}`, timeout).then((file) => parsed(file?.toString() ?? '')),
+    const schemas = await Promise.all([
+      session.call('get_schema', [database.name], timeoutMs),
+      readFile(sockets, `file:${this.#file}`, timeoutMs).then((file) => parsed(file?.toString() ?? '')),
     ]).catch((error: unknown) => {
-      // A server that does not respond has its own warning, and its contents are loaded again.
+      // An unresponsive server has its own warning. Its contents will be reloaded, which repeats this check.
       if (error instanceof LabError) return [];
       throw error;
     });
     session.close();
-    if (this.#checked !== tables) return;
-    const [served, installed] = both.flatMap((schema) => (v.is(withVersion, schema) ? schema.version : []));
+    if (this.#checkedTables !== tables) return;
+    const [served, installed] = schemas.flatMap((schema) => (v.is(withVersion, schema) ? schema.version : []));
     const isOld = served !== undefined && installed !== undefined && isOlder(served, installed);
-    this.#older = isOld ? { served, installed } : null;
+    this.#outdatedSchema = isOld ? { served, installed } : null;
     this.#isReading = false;
     lab.changed();
   }

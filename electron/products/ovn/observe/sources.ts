@@ -8,30 +8,33 @@ import type { NorthdSetup } from './northd/warnings.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
 import type { TableRequests } from './ovsdb/monitors.ts';
 
-/** Where OVN's sources are in a node; the same in every node of a lab. */
+/**
+ * Tells the observer of an OVN lab where to find the sockets, files and logs that it reads, and how the recipe sets OVN
+ * up. The paths are the same in every node.
+ */
 export interface OvnSources {
   readonly databases: readonly OvnDatabase[];
-  /** Null if the nodes are no chassis. */
+  /** The daemons of a chassis, or null if the nodes are not chassis. */
   readonly chassis: ChassisDaemons | null;
   readonly northd: NorthdSetup;
   /**
-   * Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy`: what makes one active, if the
-   * user does not.
+   * Set if the databases are replicated by `--sync-from` instead of Raft. `promotedBy` names the failover manager,
+   * unless the user promotes by hand.
    */
   readonly sync?: { readonly promotedBy?: string };
-  /** Set if clients connect to the servers' own addresses. They are then tried from another node. */
+  /** Set if clients connect to the servers' own addresses. The observer then probes these from another node. */
   readonly clients?: OvsdbClients;
   /** Whether a node is set up as a chassis without database servers. */
   readonly isClient?: (node: string) => boolean;
   /** Whether the recipe connects a workload port on each member, so that a member without one is unfinished. */
   readonly hasWorkloads?: boolean;
-  /** Set if a product around OVN has a list of members. */
+  /** Creates the observer of the member list, if a product around OVN (MicroOVN) has one. */
   readonly membership?: (lab: ObservedLab, ovn: OvnServers) => Membership;
 }
 
 /** What the observer of OVN offers to a {@link Membership}. */
 export interface OvnServers {
-  /** Follows tables of a database on the best node. */
+  /** Monitors tables of a database, on the node that is best suited. */
   contents(id: OvnDatabase['id'], tables: TableRequests): TablesWatch;
   /** Whether a database or the switch of a node responds. */
   respond(node: string): boolean;
@@ -43,9 +46,9 @@ export interface Member {
   readonly services: readonly string[];
 }
 
-/** The members that a product around OVN lists. */
+/** The members that a product around OVN, such as MicroOVN, lists. */
 export interface Membership {
   readonly all: readonly Member[];
-  /** The answer of a node that reports that it is in no cluster; null for all others. */
+  /** Returns the observation of a node that reports that it is in no cluster, or null for any other node. */
   unjoined(node: string): Observed | null;
 }

@@ -9,11 +9,12 @@ import type { FindQuote } from './daemons/log-quotes.ts';
 import type { OvnDatabase } from './ovsdb/database-server.ts';
 import { upgradeAdvice } from './versions.ts';
 
-/** Milliseconds. runit starts a server that was killed again in less. */
-const delay = 2000;
+/** How long a server must be down before it is reported. runit restarts a killed server in less time. */
+const debounceMs = 2000;
 
+/** The inputs for the warnings about the stopped servers of one database. */
 export interface StoppedFacts {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly database: DatabaseView;
   readonly server: OvnDatabase;
@@ -21,7 +22,7 @@ export interface StoppedFacts {
   readonly find: FindQuote;
 }
 
-/** The warnings about servers of a cluster whose runit service is down, or keeps ending. */
+/** Returns the warnings about servers of a Raft database whose runit service is stopped or keeps crashing. */
 export function stoppedWarnings(
   { lab, database, server, looks, find }: StoppedFacts,
   lasts: Lasts,
@@ -32,7 +33,7 @@ export function stoppedWarnings(
   return replicas.flatMap(({ node, kind, impaired }): readonly Warning[] => {
     if (kind !== 'stopped' || impaired !== undefined) return [];
     const state = looks.want(node)?.services.get(service.name);
-    if (!lasts(`${id} stopped ${node}`, delay) || state === undefined) return [];
+    if (!lasts(`${id} stopped ${node}`, debounceMs) || state === undefined) return [];
     const about = { node, database: id };
     if (state.isCrashing) {
       const advice = explain(find(node, log, deathLines), crashCauses(lab, node));
@@ -46,7 +47,10 @@ export function stoppedWarnings(
   });
 }
 
-/** The patterns are messages of ovsdb-server 3.5, and one of 3.1. */
+/**
+ * Lists the known causes of a crash, each with its advice. The patterns are messages of ovsdb-server 3.5, and one of
+ * 3.1.
+ */
 const crashCauses = (lab: string, node: string): readonly KnownCause[] => [
   { pattern: /No space left on device/, advice: () => ({ fix: `Free some space on ${node}.` }) },
   {

@@ -9,34 +9,34 @@ import type { ObservedLab } from '../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../core/observers/observer.ts';
 import { portOf } from '../workloads/demo-ports.ts';
 
-/** Milliseconds after its start in which a node may still be connecting its port. */
-const starting = 10_000;
+/** The time after its start during which a node may still be connecting its port. */
+const startupGraceMs = 10_000;
 
 /** The logical switch that a deploy creates, with a port `vmK` for each node-K. */
 const demoSwitch = 'ls0';
 
 /**
- * Adds the members whose workload port is not connected, because the run that added them ended too early. Finishing the
- * lab connects it.
+ * Marks as unfinished, with a warning, the members whose workload port is not connected because the run that added them
+ * was interrupted. Finishing the lab connects the port.
  */
 export function withUnfinished(
-  seen: Observations,
+  observations: Observations,
   { request, nodes, now }: Pick<ObservedLab, 'request' | 'nodes' | 'now'>,
 ): Observations {
-  const unfinished = withoutPort(seen.logical ?? null, nodes.all, request, now());
-  if (unfinished.length === 0) return seen;
+  const unfinished = listNodesWithoutPort(observations.logical ?? null, nodes.all, request, now());
+  if (unfinished.length === 0) return observations;
   return {
-    ...seen,
+    ...observations,
     unfinished: new Set(unfinished),
-    warnings: [...seen.warnings, ...unfinished.map((node) => warning(request.name, node))],
+    warnings: [...observations.warnings, ...unfinished.map((node) => unboundPortWarning(request.name, node))],
   };
 }
 
 /**
- * Running nodes with a chassis but without a connected workload port. Both databases must respond, because older
- * answers may be out of date. If a user has replaced the switch of the demo, no workload ports are needed.
+ * Lists the running nodes that have a chassis but no connected workload port. Both databases must respond, because
+ * earlier responses may be stale. If the user has replaced the demo switch, no workload ports are expected.
  */
-function withoutPort(
+function listNodesWithoutPort(
   logical: LogicalView | null,
   nodes: readonly FoundNode[],
   request: LabRequest,
@@ -48,13 +48,13 @@ function withoutPort(
   const hosts = new Set(chassis.flatMap(({ name, hostname }) => [name, hostname]));
   const bound = new Set(ports.filter(({ node }) => node !== null).map(({ name }) => name));
   return nodes
-    .filter((node) => node.state === 'running' && now - (node.since ?? 0) >= starting)
+    .filter((node) => node.state === 'running' && now - (node.since ?? 0) >= startupGraceMs)
     .filter((node) => detachedAddresses(node).length === 0)
     .map(({ node }) => node)
     .filter((node) => hosts.has(node) && !bound.has(portOf(node)));
 }
 
-const warning = (lab: string, node: string): Warning => ({
+const unboundPortWarning = (lab: string, node: string): Warning => ({
   code: 'port/unbound',
   unfinished: true,
   message: `${node} is a member, but its workload port ${portOf(node)} is not connected.`,
@@ -62,7 +62,7 @@ const warning = (lab: string, node: string): Warning => ({
   node,
 });
 
-/** About a node whose deploy ended before there was a cluster. */
+/** The warning for a node whose deploy was interrupted before there was a cluster. */
 export const unformedWarning = (lab: string, node: string): Warning => ({
   code: 'node/not-a-member',
   unfinished: true,

@@ -5,19 +5,22 @@ import type { Watch } from '../../../../core/observers/observed-lab.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 import { serversOn } from '../../../../core/recipes/database-health.ts';
 
-/** Milliseconds. A member that leaves by itself gives up its votes first, but they are seen at different times. */
-const delay = 2000;
+/**
+ * How long a leftover vote must persist before it is reported. A member that leaves by itself gives up its votes first,
+ * but the observer sees the two changes at different times.
+ */
+const debounceMs = 2000;
 
 /**
- * Adds the warnings about nodes that `microovn cluster remove --force` has removed, which leaves their servers in OVN's
- * databases.
+ * Wraps the observer of a MicroOVN lab to add a warning for each node that `microovn cluster remove --force` has
+ * removed, which leaves its servers voting in OVN's databases.
  */
 export const withFormerMembers = (lab: string, watch: Watch): Watch => ({
   react: () => watch.react?.(),
   current: (lasts) => {
-    const seen = watch.current(lasts);
-    const former = leftVoters(seen).filter(({ node }) => lasts(`former ${node}`, delay));
-    if (former.length === 0) return seen;
+    const observations = watch.current(lasts);
+    const former = findLeftoverVoters(observations).filter(({ node }) => lasts(`former ${node}`, debounceMs));
+    if (former.length === 0) return observations;
     const warnings = former.map(({ node, shorts }): Warning => ({
       code: 'replica/leftover',
       message: `${node} is no longer a member of MicroOVN, but ${listed(shorts)} still ${plural(shorts.length, 'counts', 'count')} its vote.`,
@@ -25,17 +28,17 @@ export const withFormerMembers = (lab: string, watch: Watch): Watch => ({
       node,
       unfinished: true,
     }));
-    return { ...seen, warnings: [...warnings, ...seen.warnings] };
+    return { ...observations, warnings: [...warnings, ...observations.warnings] };
   },
 });
 
-function leftVoters({ members = [], databases }: Observations) {
+function findLeftoverVoters({ members = [], databases }: Observations) {
   if (!members.some(({ answers }) => answers)) return [];
   const ovn = databases.filter(({ id }) => id !== 'cluster');
-  const outside = (ovn[0]?.replicas ?? []).filter(({ node }) =>
+  const nonMembers = (ovn[0]?.replicas ?? []).filter(({ node }) =>
     members.every((one) => (one.node ?? one.name) !== node),
   );
-  return outside
+  return nonMembers
     .map(({ node }) => ({
       node,
       shorts: ovn.filter((one) => serversOn(one, node, 'all').length > 0).map(({ short }) => short),

@@ -3,38 +3,41 @@ import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { askDaemon } from './control-socket.ts';
 
 /**
- * Milliseconds. `answer`: time limit, which is long because the daemon asks every member first. `again`: until the next
- * question.
+ * The timeout of a request, which is long because the daemon first queries every member, and the interval between
+ * requests.
  */
-const limits = { answer: 15_000, again: 5000 };
+const timingMs = { timeout: 15_000, interval: 5000 };
 
-/** A member in the answer of `GET /core/1.0/cluster` of our MicroOVN daemon (resources/images/microovn/src/api.ts). */
+/**
+ * A member in the response to `GET /core/1.0/cluster` of Quorate's re-creation of the MicroOVN daemon
+ * (resources/images/microovn/src/api.ts).
+ */
 interface ListedMember {
   readonly name: string;
   readonly status: string;
 }
 
-/** A node with a daemon that responds. */
+/** A node whose MicroOVN daemon responds. */
 export interface RespondingNode {
   readonly name: string;
   readonly sockets: NodeSockets;
 }
 
 /**
- * The status of every member as in `microovn cluster list`, e.g. `ONLINE`. It is not in a database: a daemon asks all
- * members for it. So it is read after each change of the members, and every 5 s.
+ * Polls the status of every member as `microovn cluster list` shows it, e.g. `ONLINE`. The status is not in a database:
+ * a daemon queries all members for it. So it is read after each change of the members, and every 5 s.
  */
 export class MemberStatus {
   #statuses: ReadonlyMap<string, string> = new Map();
-  #readFor: string | null = null;
-  #wanted = '';
-  #asking = false;
+  #polledFingerprint: string | null = null;
+  #currentFingerprint = '';
+  #isPolling = false;
   #stopTimer: () => void = () => {};
   #closed = false;
 
   /**
-   * @param path of the daemon's control socket in a node
-   * @param node returns a node with a daemon that responds, or null if there is none
+   * @param path the path of the daemon's control socket in a node
+   * @param node returns a node whose daemon responds, or null if there is none
    */
   constructor(
     private readonly path: string,
@@ -42,23 +45,23 @@ export class MemberStatus {
     private readonly onChange: () => void,
   ) {}
 
-  /** Null while unknown, and if the last question was not answered. */
+  /** Returns the status of a member, or null if it is unknown or the last request got no response. */
   of(member: string): string | null {
     return this.#statuses.get(member) ?? null;
   }
 
-  /** There was an answer, or there is nobody to ask. */
+  /** Whether the initial poll is over: statuses have been read, or no request is in flight. */
   get settled(): boolean {
-    return !this.#asking || this.#statuses.size > 0;
+    return !this.#isPolling || this.#statuses.size > 0;
   }
 
   /**
-   * Reads all statuses if the members have changed.
-   * @param members any text that changes with them; empty if nobody can be asked
+   * Reads all statuses again if the members have changed.
+   * @param members a fingerprint, i.e. any text that changes with the members; empty if no daemon can be queried
    */
   members(members: string): void {
-    this.#wanted = members;
-    if (members !== this.#readFor && members !== '') void this.#ask();
+    this.#currentFingerprint = members;
+    if (members !== this.#polledFingerprint && members !== '') void this.#poll();
   }
 
   close(): void {
@@ -66,28 +69,30 @@ export class MemberStatus {
     this.#stopTimer();
   }
 
-  async #ask(): Promise<void> {
-    if (this.#asking || this.#closed) return;
-    this.#asking = true;
+  async #poll(): Promise<void> {
+    if (this.#isPolling || this.#closed) return;
+    this.#isPolling = true;
     this.#stopTimer();
-    this.#readFor = this.#wanted;
+    this.#polledFingerprint = this.#currentFingerprint;
     const node = this.node();
-    const answer = node === null ? null : await askDaemon(node.sockets, this.path, '/core/1.0/cluster', limits.answer);
-    this.#asking = false;
+    const response =
+      node === null ? null : await askDaemon(node.sockets, this.path, '/core/1.0/cluster', timingMs.timeout);
+    this.#isPolling = false;
     if (this.#closed) return;
-    const members = answer === null ? [] : readStatuses(answer);
+    const members = response === null ? [] : readStatuses(response);
     const statuses = new Map(members.map(({ name, status }) => [name, status]));
     const changed = JSON.stringify([...statuses]) !== JSON.stringify([...this.#statuses]);
     this.#statuses = statuses;
     if (changed) this.onChange();
-    if (this.#wanted === this.#readFor) this.#stopTimer = nodeTimers.after(limits.again, () => void this.#ask());
-    else void this.#ask();
+    if (this.#currentFingerprint === this.#polledFingerprint)
+      this.#stopTimer = nodeTimers.after(timingMs.interval, () => void this.#poll());
+    else void this.#poll();
   }
 }
 
-/** Members of an HTTP answer; empty if it is not 200 with a list of members. */
-export function readStatuses(answer: string): readonly ListedMember[] {
-  const [head = '', body = ''] = answer.split(/\r\n\r\n(.*)/s);
+/** Parses the members from an HTTP response. Returns none unless it has status 200 and a list of members. */
+export function readStatuses(response: string): readonly ListedMember[] {
+  const [head = '', body = ''] = response.split(/\r\n\r\n(.*)/s);
   if (!/^HTTP\/1\.[01] 200 /.test(head)) return [];
   try {
     const listed: unknown = JSON.parse(body);

@@ -9,28 +9,31 @@ import type { TableRequests } from '../../observe/ovsdb/monitors.ts';
 import { MemberStatus, type RespondingNode } from './member-status.ts';
 import { UnjoinedSource } from './unjoined-source.ts';
 
-/** The followed tables of the cluster database of our MicroOVN (resources/images/microovn/microovn.ovsschema). */
+/**
+ * The monitored tables of the cluster database of Quorate's re-creation of MicroOVN
+ * (resources/images/microovn/microovn.ovsschema).
+ */
 const memberTables: TableRequests = {
   Member: { columns: ['name', 'address', 'role', 'services', 'planned'], sets: ['services', 'planned'] },
 };
 
 /**
- * The members that our MicroOVN lists: from the table in its cluster database, with the status that a daemon gets by
- * asking them all.
+ * Observes the members of a MicroOVN cluster. It combines the table `Member` of the cluster database with the status
+ * that a daemon gets by querying all members.
  */
 export class MembersWatch implements Membership, Part {
   readonly #table: TablesWatch;
   readonly #status: MemberStatus;
   readonly #unjoined: NodeSources<UnjoinedSource>;
 
-  /** @param path of the daemon's control socket in a node */
+  /** @param path the path of the daemon's control socket in a node */
   constructor(
     private readonly lab: ObservedLab,
     private readonly ovn: OvnServers,
     path: string,
   ) {
     this.#table = ovn.contents('cluster', memberTables);
-    this.#status = new MemberStatus(path, () => this.#nodeToAsk(), lab.changed);
+    this.#status = new MemberStatus(path, () => this.#chooseNodeToQuery(), lab.changed);
     this.#unjoined = lab.sources(
       (options) => new UnjoinedSource({ ...options, path, hasServers: () => ovn.respond(options.node) }),
     );
@@ -53,9 +56,9 @@ export class MembersWatch implements Membership, Part {
   /** Reads the statuses again if members have changed, or a node has started or stopped responding. */
   react(): void {
     const members = this.all.map(({ member }) => `${member.name} ${member.role}`);
-    const answers = this.lab.nodes.names.map((node) => `${node} ${this.#responds(node)}`);
-    const node = this.#nodeToAsk();
-    this.#status.members(node === null ? '' : [node.name, ...members, ...answers].join('\n'));
+    const responsiveness = this.lab.nodes.names.map((node) => `${node} ${this.#responds(node)}`);
+    const node = this.#chooseNodeToQuery();
+    this.#status.members(node === null ? '' : [node.name, ...members, ...responsiveness].join('\n'));
   }
 
   close(): void {
@@ -66,7 +69,7 @@ export class MembersWatch implements Membership, Part {
     return this.#unjoined.of(node)?.answers === true || this.ovn.respond(node);
   }
 
-  #nodeToAsk(): RespondingNode | null {
+  #chooseNodeToQuery(): RespondingNode | null {
     const { nodes, sockets } = this.lab;
     const names = new Set(this.all.map(({ member }) => member.name));
     const [best] = nodes.preferConnected(nodes.all.filter(({ node }) => names.has(node) && this.#responds(node)));
@@ -75,13 +78,13 @@ export class MembersWatch implements Membership, Part {
 }
 
 /**
- * Members by name, with role and status as the product prints them.
- * @param statusOf see `member-status.ts`
+ * Converts the table `Member` to members sorted by name, with role and status as MicroOVN prints them.
+ * @param getStatus returns a member's status, e.g. `ONLINE`, or null if it is unknown
  */
 export function readMembers(
   tables: Tables,
   observed: Observed,
-  statusOf: (member: string) => string | null,
+  getStatus: (member: string) => string | null,
 ): readonly Member[] {
   return [...tables.table('Member').values()]
     .map((row) => ({
@@ -90,7 +93,7 @@ export function readMembers(
         name: text(row['name']),
         address: text(row['address']),
         role: text(row['role']),
-        status: statusOf(text(row['name'])),
+        status: getStatus(text(row['name'])),
         ...(elements(row['planned']).length > 0 ? { joining: true as const } : {}),
       },
       services: elements(row['services']).map(String).toSorted(),

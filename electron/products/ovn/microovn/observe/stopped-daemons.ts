@@ -6,15 +6,19 @@ import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { wantedState } from '../../observe/daemons/daemon-link.ts';
 
 /**
- * Milliseconds. `answer`: the time limit of a question. `again`: until the next one. `lasting`: a restart takes less.
+ * The timeout of a poll, the interval between polls, and how long a daemon must stay stopped before it is reported,
+ * which is longer than a restart takes.
  */
-const limits = { answer: 3000, again: 2000, lasting: 3000 };
+const timingMs = { timeout: 3000, interval: 2000, debounce: 3000 };
 
-/** Adds a warning for each node whose MicroOVN daemon was stopped. Its databases go on, so nothing else shows that. */
+/**
+ * Wraps the observer of a MicroOVN lab to add a warning for each node whose MicroOVN daemon was stopped. The node's
+ * databases keep running, so nothing else would show it.
+ */
 export function withStoppedDaemons(lab: ObservedLab, watch: Watch): Watch {
   let online: readonly string[] = [];
   const sources = lab.sources((options) => new DaemonService(options, () => online.includes(options.node)));
-  const warningOf = (node: string): Warning => ({
+  const buildWarning = (node: string): Warning => ({
     code: 'daemon/stopped',
     message: `The MicroOVN daemon is not running on ${node}, so its commands fail there. OVN goes on.`,
     ...advise(lab.request.name, 'Start it', { do: 'type', node, command: 'snap start microovn.daemon' }),
@@ -23,17 +27,24 @@ export function withStoppedDaemons(lab: ObservedLab, watch: Watch): Watch {
   return {
     react: () => watch.react?.(),
     current: (lasts) => {
-      const seen = watch.current(lasts);
-      online = (seen.members ?? []).flatMap(({ node, name, status }) => (status === 'ONLINE' ? (node ?? name) : []));
-      const stopped = lab.nodes.names.filter(
-        (node) => sources.of(node)?.isStopped === true && lasts(`daemon ${node}`, limits.lasting),
+      const observations = watch.current(lasts);
+      online = (observations.members ?? []).flatMap(({ node, name, status }) =>
+        status === 'ONLINE' ? (node ?? name) : [],
       );
-      return stopped.length === 0 ? seen : { ...seen, warnings: [...seen.warnings, ...stopped.map(warningOf)] };
+      const stopped = lab.nodes.names.filter(
+        (node) => sources.of(node)?.isStopped === true && lasts(`daemon ${node}`, timingMs.debounce),
+      );
+      return stopped.length === 0
+        ? observations
+        : { ...observations, warnings: [...observations.warnings, ...stopped.map(buildWarning)] };
     },
   };
 }
 
-/** Only asks about a member that the cluster does not call online. */
+/**
+ * Polls whether runit has been told to keep a node's MicroOVN daemon down. It skips members that the cluster lists as
+ * online.
+ */
 class DaemonService extends PolledSource {
   #isDown = false;
 
@@ -53,7 +64,7 @@ class DaemonService extends PolledSource {
     const { sockets } = this.options;
     try {
       this.#isDown =
-        !this.isOnline() && (await wantedState(sockets, 'daemon', limits.answer * sockets.timeoutFactor)) === 'd';
+        !this.isOnline() && (await wantedState(sockets, 'daemon', timingMs.timeout * sockets.timeoutFactor)) === 'd';
     } catch (error) {
       // The other sources report a node that does not respond.
       if (!(error instanceof LabError)) throw error;
@@ -61,7 +72,7 @@ class DaemonService extends PolledSource {
   }
 
   protected pause(): number {
-    return limits.again;
+    return timingMs.interval;
   }
 
   protected asked(): void {

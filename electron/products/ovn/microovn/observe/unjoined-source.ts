@@ -2,24 +2,24 @@ import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { askDaemon } from './control-socket.ts';
 
-/** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. */
-const limits = { answer: 3000, again: 1000 };
+/** The timeout of a poll, and the interval between polls. */
+const timingMs = { timeout: 3000, interval: 1000 };
 
 interface UnjoinedOptions extends SourceOptions {
-  /** Path of the daemon's control socket. */
+  /** The path of the daemon's control socket. */
   readonly path: string;
-  /** Whether a database or the switch of the node responds. The daemon is not asked then. */
+  /** Whether a database or the switch of the node responds. If so, the daemon is not queried. */
   readonly hasServers: () => boolean;
 }
 
 /**
- * Responds while the MicroOVN daemon of a node waits for a bootstrap or a join. Nothing else runs on the node until
- * then.
+ * Polls the MicroOVN daemon of a node that is not in a cluster yet. The source counts as responding while the daemon
+ * waits for a bootstrap or a join. Until then nothing else runs on the node, so it would otherwise look unresponsive.
  */
 export class UnjoinedSource extends PolledSource {
   constructor(private readonly options: UnjoinedOptions) {
     super(options.now);
-    // The other sources of the node are still being opened.
+    // Defer the first poll, because the node's other sources are still being opened.
     queueMicrotask(() => void this.poll());
   }
 
@@ -29,15 +29,15 @@ export class UnjoinedSource extends PolledSource {
 
   protected async ask(): Promise<void> {
     const { sockets, path, hasServers } = this.options;
-    const answer = hasServers()
+    const response = hasServers()
       ? null
-      : await askDaemon(sockets, path, '/core/1.0/ready', limits.answer * sockets.timeoutFactor);
-    if (/"database":\s*"uninitialised"/.test(answer ?? '')) this.heard();
+      : await askDaemon(sockets, path, '/core/1.0/ready', timingMs.timeout * sockets.timeoutFactor);
+    if (/"database":\s*"uninitialised"/.test(response ?? '')) this.heard();
     else this.silent();
   }
 
   protected pause(): number {
-    return limits.again;
+    return timingMs.interval;
   }
 
   protected asked(): void {

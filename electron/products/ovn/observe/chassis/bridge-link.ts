@@ -4,24 +4,24 @@ import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { countersRequest, decode, encode, messageType, packetOut, readCounter, type Message } from './openflow.ts';
 import { toWireError } from '../../../../../shared/errors.ts';
 
-/** Milliseconds that ovs-vswitchd has for an answer. */
-const limit = 3000;
+/** How long ovs-vswitchd may take to respond. */
+const responseTimeoutMs = 3000;
 const empty = Buffer.alloc(0);
 
-/** What a test of tunnels needs of a bridge. Neither call rejects. */
+/** The operations on an Open vSwitch bridge that the tunnel probe needs. Neither call rejects. */
 export interface Bridge {
   /** Sends a frame out of these OpenFlow ports. @returns false if the bridge did not respond */
   send(ports: readonly number[]): Promise<boolean>;
-  /** The packets that these ports have received; null if the bridge did not respond. */
+  /** Returns how many packets each of these ports has received, or null if the bridge did not respond. */
   received(ports: readonly number[]): Promise<ReadonlyMap<number, number> | null>;
 }
 
 /**
- * An OpenFlow connection to a bridge of a node, as `ovs-ofctl` makes it. It is opened again by the next call after it
- * broke.
+ * An OpenFlow connection to a bridge of a node, like the one that `ovs-ofctl` makes. After it breaks, the next call
+ * reopens it.
  */
 export class BridgeLink implements Bridge {
-  /** How the last call ended. `absent`: nobody listens. `silent`: no answer in time. */
+  /** The outcome of the last call. `absent`: nothing listens on the socket. `silent`: no response in time. */
   state: 'answers' | 'absent' | 'silent' | null = null;
   #stream: Duplex | null = null;
   #nextId = 1;
@@ -29,20 +29,20 @@ export class BridgeLink implements Bridge {
   #etherType = Math.floor(Math.random() * 0xf00);
   readonly #calls = new Map<number, { readonly replies: Message[]; readonly end: (answered: boolean) => void }>();
 
-  /** @param socket path of the bridge's management socket */
+  /** @param socket the path of the bridge's management socket */
   constructor(
     private readonly sockets: NodeSockets,
     private readonly socket: string,
   ) {}
 
-  /** Grows with every call. */
+  /** A counter that increases with every call, so that callers can tell whether the bridge was used. */
   get calls(): number {
     return this.#nextId;
   }
 
   async send(ports: readonly number[]): Promise<boolean> {
-    // A packet that matches a cached flow is counted up to half a second late. With another EtherType, all unassigned,
-    // it matches none.
+    // A packet that matches a cached flow is counted up to half a second late. Each frame gets a different, unassigned
+    // EtherType, so that it matches none.
     const etherType = 0xf000 + (this.#etherType++ % 0xf00);
     return (await this.#call(messageType.packetOut, [packetOut(ports, etherType)])) !== null;
   }
@@ -59,14 +59,17 @@ export class BridgeLink implements Bridge {
     this.#drop(null);
   }
 
-  /** Sends requests and a barrier, whose reply comes after theirs. @returns null without an answer */
+  /**
+   * Sends requests followed by a barrier, whose reply comes after all of theirs.
+   * @returns the replies, or null if the bridge did not respond
+   */
   #call(type: number, bodies: readonly Buffer[]): Promise<readonly Message[] | null> {
     if (this.#closed) return Promise.resolve(null);
     const stream = (this.#stream ??= this.#open());
     const id = this.#nextId++;
     return new Promise((resolve) => {
       const replies: Message[] = [];
-      const stop = nodeTimers.after(limit * this.sockets.timeoutFactor, () => this.#drop('silent'));
+      const stop = nodeTimers.after(responseTimeoutMs * this.sockets.timeoutFactor, () => this.#drop('silent'));
       const end = (answered: boolean) => {
         stop();
         this.#calls.delete(id);

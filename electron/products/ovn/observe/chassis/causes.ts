@@ -10,46 +10,58 @@ import type { Quote } from '../../../../../shared/model/quote.ts';
 import { isOlderRelease, upgradeAdvice } from '../versions.ts';
 import { settingLine } from '../../client/probe.ts';
 
-/** A node that is meant to work as a chassis, and is running and connected to its networks. */
+/** The observed state of a node that should work as a chassis, and is running and connected to its networks. */
 export interface ChassisFacts extends TimedNode {
   readonly node: string;
   readonly fault: ChassisFault | null;
   /** Whether the Southbound lists it under its present `system-id`. */
   readonly registered: boolean;
-  /** The name of a chassis on this node in the Southbound. Null if there is none. */
+  /** The name under which the Southbound lists a chassis on this node, or null if it lists none. */
   readonly listedAs: string | null;
-  /** The `nb_cfg` that it has confirmed, if that is not the last one. */
+  /** The `nb_cfg` sequence number that the chassis has confirmed, if it is behind. Null if it is up to date. */
   readonly lag: number | null;
-  /** Null while they are not known. */
+  /** The node's ovn-controller settings, or null while they are unknown. */
   readonly settings: ChassisSettings | null;
-  /** Its address on the network of the tunnels. */
+  /** The node's address on the underlay network, which carries the tunnels. */
   readonly underlay: string | null;
-  /** That of its ovn-controller, e.g. `25.03.0`. */
+  /** The version of its ovn-controller, e.g. `25.03.0`. */
   readonly version?: string | null;
 }
 
+/** The facts about the whole lab that are needed to explain a problem of one chassis. */
 export interface ChassisContext {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly daemons: Readonly<Record<ChassisDaemon, Daemon & { readonly log: string }>>;
   readonly chassis: readonly ChassisFacts[];
   readonly find: FindQuote;
-  /** As the Southbound has it. */
+  /** The version of northd, as recorded in the Southbound. */
   readonly northdVersion?: string | null;
-  /** The addresses of the Southbound for `ovn-remote`, if they are those of its servers. */
+  /** The correct value of `ovn-remote`, if clients use the Southbound servers' own addresses. */
   readonly remotes?: string | null;
 }
 
+/**
+ * A fault of a chassis' daemons, or a problem with its registration, settings or version. In `behind`, `has` is the
+ * `nb_cfg` that it has confirmed.
+ */
 export type ChassisProblem =
   | ChassisFault
   | { readonly is: 'unregistered' | 'unconfigured' | 'older' | 'other-bridge' }
   | { readonly is: 'other-version'; readonly quote: Quote }
   | { readonly is: 'behind'; readonly has: number };
 
-const stale = 'Its flows no longer follow changes of the network.';
-const effects = { controller: stale, database: stale, vswitchd: 'The workloads there have no network.' };
+const staleFlowsEffect = 'Its flows no longer follow changes of the network.';
+const effects = {
+  controller: staleFlowsEffect,
+  database: staleFlowsEffect,
+  vswitchd: 'The workloads there have no network.',
+};
 
-/** What is wrong with a chassis, and its repair if the cause is recognised. */
+/**
+ * Returns the warning message for a problem of a chassis, with a quote from its log and a repair if the cause is
+ * recognised.
+ */
 export function explainChassis(
   context: ChassisContext,
   chassis: ChassisFacts,
@@ -57,45 +69,45 @@ export function explainChassis(
 ): Advice & { readonly message: string } {
   const { lab, daemons, find } = context;
   const { node } = chassis;
-  const logged = (patterns: readonly RegExp[]) => explain(find(node, daemons.controller.log, patterns), []);
+  const quoteLog = (patterns: readonly RegExp[]) => explain(find(node, daemons.controller.log, patterns), []);
   switch (problem.is) {
     case 'paused':
       return {
-        message: `ovn-controller on ${node} is paused. ${stale}`,
+        message: `ovn-controller on ${node} is paused. ${staleFlowsEffect}`,
         ...advise(lab, 'Resume it', { do: 'type', node, command: 'ovn-appctl -t ovn-controller debug/resume' }),
       };
     case 'disconnected':
       return {
-        message: `ovn-controller on ${node} is not connected to OVN SB. ${stale}`,
-        ...logged(connectionLines),
-        ...remoteAdvice(context, chassis),
+        message: `ovn-controller on ${node} is not connected to OVN SB. ${staleFlowsEffect}`,
+        ...quoteLog(connectionLines),
+        ...suggestRemoteRepair(context, chassis),
       };
     case 'unregistered':
       return {
         message: `${node} is not registered as a chassis in OVN SB.`,
-        ...logged(commitLines),
-        ...(nameAdvice(lab, chassis) ?? encapAdvice(context, node)),
+        ...quoteLog(commitLines),
+        ...(suggestSystemIdRepair(lab, chassis) ?? encapAdvice(context, node)),
       };
     case 'unconfigured':
       return {
-        message: `ovn-controller on ${node} lacks the settings of its tunnels. ${stale}`,
-        ...logged([/Need to specify/, /Unknown encap|No supported encaps/]),
+        message: `ovn-controller on ${node} lacks the settings of its tunnels. ${staleFlowsEffect}`,
+        ...quoteLog([/Need to specify/, /Unknown encap|No supported encaps/]),
         ...encapAdvice(context, node),
       };
     case 'other-bridge':
       return {
-        message: `ovn-controller on ${node} does not program br-int. ${stale}`,
-        ...setting(lab, chassis, 'ovn-bridge', 'br-int', 'the workloads of this lab are on br-int'),
+        message: `ovn-controller on ${node} does not program br-int. ${staleFlowsEffect}`,
+        ...suggestSetting(lab, chassis, 'ovn-bridge', 'br-int', 'the workloads of this lab are on br-int'),
       };
     case 'behind':
       return {
         message: `Changes do not reach the chassis ${node}: its nb_cfg stays at ${problem.has}, behind that of OVN SB.`,
-        ...logged([/mismatch with northd version/, ...commitLines]),
-        ...remoteAdvice(context, chassis),
+        ...quoteLog([/mismatch with northd version/, ...commitLines]),
+        ...suggestRemoteRepair(context, chassis),
       };
     case 'other-version':
       return {
-        message: `ovn-controller on ${node} has another version than northd, and waits for the same one. ${stale}`,
+        message: `ovn-controller on ${node} has another version than northd, and waits for the same one. ${staleFlowsEffect}`,
         quote: problem.quote,
         ...(isOlderThanNorthd(context, chassis)
           ? upgradeAdvice(lab, 'Upgrade it', node, 'chassis')
@@ -108,7 +120,7 @@ export function explainChassis(
     case 'older':
       return {
         message: `ovn-controller on ${node} has ${chassis.version}, which is older than northd. It drops the flows that it cannot parse, so its workloads can lose traffic.`,
-        ...logged([/error parsing (?:actions|match)/]),
+        ...quoteLog([/error parsing (?:actions|match)/]),
         ...upgradeAdvice(lab, 'Upgrade it', node, 'chassis'),
       };
     case 'no-bridge':
@@ -130,8 +142,14 @@ export function explainChassis(
   }
 }
 
-function setting(lab: string, { node, settings }: ChassisFacts, key: string, right: string, why: string): Advice {
-  const command = settingLine(key, right);
+function suggestSetting(
+  lab: string,
+  { node, settings }: ChassisFacts,
+  key: string,
+  correctValue: string,
+  why: string,
+): Advice {
+  const command = settingLine(key, correctValue);
   return advise(lab, `Its ${key} is ${settings?.get(key) ?? 'not set'}, but ${why}. Set it`, {
     do: 'type',
     node,
@@ -140,25 +158,32 @@ function setting(lab: string, { node, settings }: ChassisFacts, key: string, rig
 }
 
 /**
- * Null unless the node lacks the settings of its tunnels, or they end at another address than the one on their network.
+ * Suggests a repair if a node's tunnel settings are missing or wrong: `ovn-encap-ip` must be its underlay address, and
+ * `ovn-encap-type` geneve. Returns null if they are correct or unknown.
  */
 export function encapAdvice({ lab, chassis }: ChassisContext, node: string): Advice | null {
-  const one = chassis.find((each) => each.node === node);
-  if (one?.settings == null || one.underlay === null) return null;
-  if (one.settings.get('ovn-encap-ip')?.split(',').includes(one.underlay) !== true)
-    return setting(lab, one, 'ovn-encap-ip', one.underlay, `its address on ${lab}-underlay is ${one.underlay}`);
-  return one.settings.get('ovn-encap-type')?.includes('geneve') === true
+  const facts = chassis.find((each) => each.node === node);
+  if (facts?.settings == null || facts.underlay === null) return null;
+  if (facts.settings.get('ovn-encap-ip')?.split(',').includes(facts.underlay) !== true)
+    return suggestSetting(
+      lab,
+      facts,
+      'ovn-encap-ip',
+      facts.underlay,
+      `its address on ${lab}-underlay is ${facts.underlay}`,
+    );
+  return facts.settings.get('ovn-encap-type')?.includes('geneve') === true
     ? null
-    : setting(lab, one, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
+    : suggestSetting(lab, facts, 'ovn-encap-type', 'geneve', 'the tunnels of this lab use geneve');
 }
 
-/** By their releases, e.g. 23.03 and 25.03. False unless both are known. */
+/** Whether the chassis runs an older release than northd, e.g. 23.03 against 25.03. False unless both are known. */
 export const isOlderThanNorthd = ({ northdVersion }: ChassisContext, { version }: ChassisFacts): boolean =>
   isOlderRelease(version, northdVersion);
 
 /**
- * The line by which a chassis with `ovn-match-northd-version` has said that it waits, since its last start and for this
- * northd (ovn-controller(8)).
+ * Finds the log line in which a chassis with `ovn-match-northd-version` reports that it waits for a matching version
+ * (ovn-controller(8)). The line must be from after its last start, and about the current northd.
  */
 export function versionMismatch(
   { find, daemons, northdVersion }: ChassisContext,
@@ -169,26 +194,36 @@ export function versionMismatch(
   return last?.text.endsWith(`mismatch with northd version - ${northdVersion}`) === true ? last : null;
 }
 
-/** The old row keeps the tunnel's address, so a chassis cannot register under a new name. */
-function nameAdvice(lab: string, one: ChassisFacts): Advice | null {
-  return one.listedAs === null
+/**
+ * Suggests restoring the `system-id` under which the Southbound lists the node. The old row keeps the tunnel's address,
+ * so the chassis cannot register under a new name.
+ */
+function suggestSystemIdRepair(lab: string, facts: ChassisFacts): Advice | null {
+  return facts.listedAs === null
     ? null
-    : setting(lab, one, 'system-id', one.listedAs, `OVN SB lists it as ${one.listedAs}`);
+    : suggestSetting(lab, facts, 'system-id', facts.listedAs, `OVN SB lists it as ${facts.listedAs}`);
 }
 
-/** Null unless the Southbound has addresses that this chassis lacks. Those of a chassis that works count first. */
-function remoteAdvice({ lab, chassis, remotes }: ChassisContext, one: ChassisFacts): Advice | null {
+/**
+ * Suggests a new `ovn-remote` if this chassis lacks addresses of the Southbound, or returns null. The setting of a
+ * working chassis is preferred over the servers' own addresses.
+ */
+function suggestRemoteRepair({ lab, chassis, remotes }: ChassisContext, facts: ChassisFacts): Advice | null {
   const works = ({ fault, registered, lag }: ChassisFacts) => fault === null && registered && lag === null;
   const working = chassis.find(works)?.settings?.get('ovn-remote');
-  const right = working ?? remotes ?? undefined;
-  const own = one.settings?.get('ovn-remote')?.split(',') ?? [];
-  if (right === undefined || one.settings === null || right.split(',').every((remote) => own.includes(remote)))
+  const correctValue = working ?? remotes ?? undefined;
+  const currentRemotes = facts.settings?.get('ovn-remote')?.split(',') ?? [];
+  if (
+    correctValue === undefined ||
+    facts.settings === null ||
+    correctValue.split(',').every((remote) => currentRemotes.includes(remote))
+  )
     return null;
-  return setting(
+  return suggestSetting(
     lab,
-    one,
+    facts,
     'ovn-remote',
-    `"${right}"`,
+    `"${correctValue}"`,
     working === undefined ? 'the servers of OVN SB have other addresses' : 'the chassis that work have other addresses',
   );
 }

@@ -1,12 +1,13 @@
 /**
- * The few messages of OpenFlow 1.5 that test a tunnel (OpenFlow Switch Specification 1.5.1, chapter 7). ovn-controller
- * speaks this version, so every integration bridge accepts it.
+ * The protocol version of OpenFlow 1.5. This file encodes and decodes the few messages needed to test a tunnel
+ * (OpenFlow Switch Specification 1.5.1, chapter 7). ovn-controller uses this version, so every integration bridge
+ * accepts it.
  */
 
 const version = 6;
-const headerLength = 8;
+const headerBytes = 8;
 
-/** `enum ofp_type`. */
+/** The message types of `enum ofp_type`. */
 export const messageType = {
   hello: 0,
   error: 1,
@@ -24,32 +25,32 @@ const controllerPort = 0xfffffffd;
 
 export interface Message {
   readonly type: number;
-  /** A reply has the id of its request. */
+  /** The transaction id. A reply has the id of its request. */
   readonly id: number;
   readonly body: Buffer;
 }
 
 export function encode({ type, id, body }: Message): Buffer {
   const header = Buffer.from([version, type, 0, 0, 0, 0, 0, 0]);
-  header.writeUInt16BE(headerLength + body.length, 2);
+  header.writeUInt16BE(headerBytes + body.length, 2);
   header.writeUInt32BE(id, 4);
   return Buffer.concat([header, body]);
 }
 
-/** The complete messages at the start of these bytes, and what is left. */
+/** Decodes the complete messages at the start of these bytes, and returns the remaining bytes in `rest`. */
 export function decode(bytes: Buffer): { readonly messages: readonly Message[]; readonly rest: Buffer } {
   const messages: Message[] = [];
   let rest = bytes;
-  while (rest.length >= headerLength) {
-    const length = Math.max(headerLength, rest.readUInt16BE(2));
+  while (rest.length >= headerBytes) {
+    const length = Math.max(headerBytes, rest.readUInt16BE(2));
     if (rest.length < length) break;
-    messages.push({ type: rest.readUInt8(1), id: rest.readUInt32BE(4), body: rest.subarray(headerLength, length) });
+    messages.push({ type: rest.readUInt8(1), id: rest.readUInt32BE(4), body: rest.subarray(headerBytes, length) });
     rest = rest.subarray(length);
   }
   return { messages, rest };
 }
 
-/** Body of `ofp_packet_out`: an Ethernet frame without payload, out of these ports. */
+/** Builds the body of an `ofp_packet_out` that sends an Ethernet frame without payload out of these ports. */
 export function packetOut(ports: readonly number[], etherType: number): Buffer {
   const head = Buffer.from('ffffffff' + '00000000' + '0001000c' + '80000004' + '00000000' + '00000000', 'hex');
   head.writeUInt16BE(16 * ports.length, 4);
@@ -65,7 +66,7 @@ export function packetOut(ports: readonly number[], etherType: number): Buffer {
   return Buffer.concat([head, ...outputs, frame]);
 }
 
-/** Body of the request for the counters of one port. */
+/** Builds the body of the request for the counters of one port. */
 export function countersRequest(port: number): Buffer {
   const body = Buffer.alloc(16);
   body.writeUInt16BE(portStatistics, 0);
@@ -73,7 +74,10 @@ export function countersRequest(port: number): Buffer {
   return body;
 }
 
-/** The port and `rx_packets` in the reply to {@link countersRequest}; null if the bridge has no such port. */
+/**
+ * Parses the port and `rx_packets` from the reply to {@link buildPortStatsRequest}. Returns null if the bridge has no
+ * such port.
+ */
 export function readCounter(body: Buffer): readonly [port: number, received: number] | null {
   if (body.length < 32 || body.readUInt16BE(0) !== portStatistics) return null;
   return [body.readUInt32BE(12), Number(body.readBigUInt64BE(24))];

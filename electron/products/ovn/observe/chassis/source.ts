@@ -6,7 +6,10 @@ import { BridgeLink } from './bridge-link.ts';
 /** The daemons that a chassis needs. `database` is the ovsdb-server of its Open vSwitch. */
 export type ChassisDaemon = 'controller' | 'vswitchd' | 'database';
 
-/** What keeps a node from working as a chassis. `no-bridge`: ovs-vswitchd runs, but does not serve `br-int`. */
+/**
+ * A fault that keeps a node from working as a chassis: `of` names the daemon, and `is` its state. `no-bridge` means
+ * that ovs-vswitchd runs but does not serve `br-int`.
+ */
 export type ChassisFault =
   | { readonly of: ChassisDaemon; readonly is: Silence }
   | { readonly of: 'controller'; readonly is: 'paused' | 'disconnected' }
@@ -14,24 +17,24 @@ export type ChassisFault =
 
 export interface ChassisOptions extends SourceOptions {
   readonly daemons: Readonly<Record<ChassisDaemon, Daemon>>;
-  /** Whether the database of its Open vSwitch responds. */
+  /** Whether the database of the node's Open vSwitch responds. */
   readonly hasDatabase: () => boolean;
 }
 
-/** Milliseconds between two checks: without a fault, with one, and while a node is starting. */
-const pace = { calm: 5000, fault: 1000, starting: 200 };
-/** A node counts as starting for this many checks. */
+/** The interval between two polls: without a fault, with one, and while a node is starting. */
+const pollIntervalMs = { healthy: 5000, fault: 1000, starting: 200 };
+/** A node counts as starting during this many initial polls. */
 const startingChecks = 25;
 
 /**
- * The daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and ovn-controller is connected to
- * the Southbound.
+ * Polls the daemons of one chassis: whether ovs-vswitchd serves the integration bridge, and whether ovn-controller is
+ * connected to the Southbound.
  */
 export class ChassisSource extends PolledSource {
   readonly bridge: BridgeLink;
   readonly #links: Readonly<Record<ChassisDaemon, DaemonLink>>;
   #fault: ChassisFault | null = null;
-  #wanted = false;
+  #isEnabled = false;
   #checked = false;
   #seenCalls = 0;
   #checks = 0;
@@ -44,33 +47,33 @@ export class ChassisSource extends PolledSource {
     this.#links = { controller: link('controller'), vswitchd: link('vswitchd'), database: link('database') };
   }
 
-  /** Null if there is none, and before the first check. */
+  /** The fault that the last poll found. Null if it found none, and before the first poll. */
   get fault(): ChassisFault | null {
     return this.#checked ? this.#fault : null;
   }
 
-  /** That of ovn-controller. See `DaemonLink.version`. */
+  /** The version of ovn-controller (see `DaemonLink.version`). */
   get version(): string | null {
     return this.#links.controller.version;
   }
 
-  /** It was checked, and has no fault. */
+  /** Whether the chassis has been polled and has no fault. */
   get works(): boolean {
     return this.#checked && this.#fault === null;
   }
 
-  /** It is wanted, and its first check has not ended. */
+  /** Whether polling is enabled and the initial poll has not finished. */
   override get asking(): boolean {
-    return this.#wanted && !this.#checked && this.open;
+    return this.#isEnabled && !this.#checked && this.open;
   }
 
-  /** Checks only while the node is meant to work as a chassis. */
-  want(wanted: boolean): void {
-    if (wanted === this.#wanted) return;
-    this.#wanted = wanted;
+  /** Enables or disables polling. It is enabled only while the node should work as a chassis. */
+  want(isEnabled: boolean): void {
+    if (isEnabled === this.#isEnabled) return;
+    this.#isEnabled = isEnabled;
     this.#checked = false;
-    this.freeze(!wanted);
-    if (wanted) void this.poll();
+    this.freeze(!isEnabled);
+    if (isEnabled) void this.poll();
   }
 
   override close(): void {
@@ -79,15 +82,18 @@ export class ChassisSource extends PolledSource {
     this.#links.controller.close();
   }
 
-  /** The others need the database, and it is ovn-controller that creates the bridge. */
+  /**
+   * Polls all three daemons, and keeps the most fundamental fault: the other two need the database, and ovn-controller
+   * creates the bridge.
+   */
   protected async ask(): Promise<void> {
-    const faults = await Promise.all([this.#askDatabase(), this.#askController(), this.#askBridge()]);
+    const faults = await Promise.all([this.#checkDatabase(), this.#checkController(), this.#checkBridge()]);
     this.#fault = faults.find((fault) => fault !== null) ?? null;
   }
 
   protected pause(): number {
-    if (this.fault === null) return pace.calm;
-    return this.#checks < startingChecks ? pace.starting : pace.fault;
+    if (this.fault === null) return pollIntervalMs.healthy;
+    return this.#checks < startingChecks ? pollIntervalMs.starting : pollIntervalMs.fault;
   }
 
   protected asked(): void {
@@ -97,27 +103,31 @@ export class ChassisSource extends PolledSource {
     if (this.isNews(this.#fault, this.version) || isFirst) this.options.onChange();
   }
 
-  async #askDatabase(): Promise<ChassisFault | null> {
+  async #checkDatabase(): Promise<ChassisFault | null> {
     if (this.options.hasDatabase()) return null;
-    const is = await this.#links.database.whySilent();
-    return this.options.hasDatabase() ? null : { of: 'database', is };
+    const silence = await this.#links.database.whySilent();
+    return this.options.hasDatabase() ? null : { of: 'database', is: silence };
   }
 
-  /** The answers are `connected` or `not connected`, and `running` or `paused` (ovn-controller(8)). */
-  async #askController(): Promise<ChassisFault | null> {
-    const answers = await this.#links.controller.ask('connection-status', 'debug/status');
-    if (typeof answers === 'string') return { of: 'controller', is: answers };
-    if (answers[1] === 'paused') return { of: 'controller', is: 'paused' };
-    return answers[0] === 'connected' ? null : { of: 'controller', is: 'disconnected' };
+  /**
+   * Queries ovn-controller. It responds `connected` or `not connected`, and `running` or `paused` (ovn-controller(8)).
+   */
+  async #checkController(): Promise<ChassisFault | null> {
+    const responses = await this.#links.controller.ask('connection-status', 'debug/status');
+    if (typeof responses === 'string') return { of: 'controller', is: responses };
+    if (responses[1] === 'paused') return { of: 'controller', is: 'paused' };
+    return responses[0] === 'connected' ? null : { of: 'controller', is: 'disconnected' };
   }
 
-  async #askBridge(): Promise<ChassisFault | null> {
-    // The test of the tunnels has usually just asked the bridge.
+  async #checkBridge(): Promise<ChassisFault | null> {
+    // The tunnel probe has usually just used the bridge, which makes a separate request unnecessary.
     if (this.bridge.calls === this.#seenCalls || this.bridge.state !== 'answers') await this.bridge.received([]);
     this.#seenCalls = this.bridge.calls;
     const { state } = this.bridge;
     if (state !== 'absent' && state !== 'silent') return null;
-    const is = await this.#links.vswitchd.whySilent();
-    return is === 'silent' && state === 'absent' ? { of: 'vswitchd', is: 'no-bridge' } : { of: 'vswitchd', is };
+    const silence = await this.#links.vswitchd.whySilent();
+    return silence === 'silent' && state === 'absent'
+      ? { of: 'vswitchd', is: 'no-bridge' }
+      : { of: 'vswitchd', is: silence };
   }
 }

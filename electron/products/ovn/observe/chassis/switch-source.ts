@@ -9,15 +9,18 @@ import { readSettings, type ChassisSettings } from './settings.ts';
 import { readTunnelEnds, switchTables, type TunnelEnd } from './tunnels.ts';
 
 export interface SwitchOptions extends SourceOptions {
-  /** Path of the socket of the node's own Open_vSwitch database. */
+  /** The path of the socket of the node's own Open_vSwitch database. */
   readonly socket: string;
 }
 
-/** Slower than for a database with votes, because no quorum depends on it. */
-const probe = { idle: 3000, limit: 3000 };
-const timeout = 10_000;
+/** The inactivity probe of the connection. It is slower than for a Raft database, because no quorum depends on it. */
+const inactivityProbeMs = { idle: 3000, limit: 3000 };
+const monitorTimeoutMs = 10_000;
 
-/** The Open vSwitch of one node: whether it responds, and its ends of tunnels. */
+/**
+ * Monitors the Open vSwitch database of one node: whether it responds, the node's tunnel endpoints, and its chassis
+ * settings.
+ */
 export class SwitchSource {
   readonly #connection: OvsdbConnection;
   #ends: readonly TunnelEnd[] = [];
@@ -31,8 +34,8 @@ export class SwitchSource {
       socket,
       name: `Open_vSwitch on ${node}`,
       now,
-      probe,
-      onSession: (session) => void this.#follow(session),
+      probe: inactivityProbeMs,
+      onSession: (session) => void this.#monitor(session),
       onChange,
     });
   }
@@ -41,7 +44,7 @@ export class SwitchSource {
     return this.options.node;
   }
 
-  /** The first answer is still missing, and nothing has failed. */
+  /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
     return this.#connection.asking;
   }
@@ -58,12 +61,12 @@ export class SwitchSource {
     return this.#connection.lastAnswerAt;
   }
 
-  /** The last known ones while it does not respond. */
+  /** The node's tunnel endpoints. While it is unresponsive, these are the last known ones. */
   get ends(): readonly TunnelEnd[] {
     return this.#ends;
   }
 
-  /** The last known ones while it does not respond; null before its first answer. */
+  /** The node's chassis settings: null before its first response, and the last known ones while it is unresponsive. */
   get settings(): ChassisSettings | null {
     return this.#settings;
   }
@@ -72,14 +75,14 @@ export class SwitchSource {
     this.#connection.close();
   }
 
-  async #follow(session: JsonRpcSession): Promise<void> {
+  async #monitor(session: JsonRpcSession): Promise<void> {
     try {
       const read = (tables: Tables) => {
         this.#ends = readTunnelEnds(tables);
         this.#settings = readSettings(tables);
         this.options.onChange();
       };
-      const tables = await new Monitors(session).follow('Open_vSwitch', switchTables, read, timeout);
+      const tables = await new Monitors(session).follow('Open_vSwitch', switchTables, read, monitorTimeoutMs);
       this.#loaded = true;
       read(tables);
     } catch (error) {

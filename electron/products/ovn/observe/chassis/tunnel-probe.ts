@@ -9,50 +9,54 @@ export interface ProbedEnd {
   readonly port: number;
 }
 
-/** A tunnel that both ends have. */
+/** A tunnel to test. Both of its ends exist. */
 export interface ProbedTunnel {
-  /** Changes with everything that makes an earlier result void. */
+  /** Identifies the tunnel. It changes with everything that invalidates an earlier result. */
   readonly key: string;
   readonly ends: readonly [ProbedEnd, ProbedEnd];
-  /** Lower ones are tested first. */
+  /** The priority of the first test. Lower ranks are tested first. */
   readonly rank: number;
-  /** How many times as long as usual its nodes can take. */
+  /** The factor by which timeouts are stretched for its nodes. */
   readonly timeoutFactor: number;
 }
 
 type Counters = readonly number[];
 
-interface Test {
+interface TunnelTest {
   tunnel: ProbedTunnel;
-  /** Null before the first result, and while an end does not respond. */
+  /** Whether packets cross the tunnel. Null before the first result, and while an end does not respond. */
   crosses: boolean | null;
-  /** Null before its first turn. */
+  /** When the next test is due. Null before the first one. */
   dueAt: Millis | null;
-  /** Tests in a row in which a packet was lost, and when the first of them began. */
+  /** The number of consecutive tests in which a packet was lost. `lostSince` is when the first of them began. */
   lost: number;
   lostSince: Millis;
-  /** The counters of its ends before the last test, if that one was lost. Its packets may only have been slow. */
+  /**
+   * The receive counters of both ends before the last test, if its packets were lost. They may only have been slow, so
+   * the next test compares against these.
+   */
   counters: Counters | null;
   busy: boolean;
   tried: boolean;
 }
 
 /**
- * Milliseconds between two tests. `least`: of a working tunnel. `perTunnel`: of any two working tunnels, so that a
- * large lab takes turns and costs no more per second. `broken`: of one that is down or unknown; many of them take
- * turns, too.
+ * The intervals between tests. `least` is the minimum for one working tunnel. `perTunnel` separates the tests of any
+ * two tunnels, so that the cost per second does not grow with the lab. `broken` is the minimum for a tunnel that is
+ * down or unknown.
  */
-const rest = { least: 3000, perTunnel: 200, broken: 1000 };
+const testIntervalMs = { least: 3000, perTunnel: 200, broken: 1000 };
 /**
- * A tunnel is down after so many lost tests in so many milliseconds. The first packet to an address is always lost, to
- * its ARP request.
+ * A tunnel is down after this many consecutive lost tests that span at least `ms`. The first packet to an address is
+ * always lost while ARP resolves it.
  */
 const toleratedLoss = { tests: 8, ms: 2000 };
 /**
- * So many tunnels get their first test together, and each delays the next ones by `ms`. Every tunnel adds two entries
- * to the kernel's ARP table, which all containers share with their host, and which has room for 1024.
+ * Throttles the first tests of new tunnels: at most `most` run together, and each delays the next batch by `ms`. Every
+ * tunnel adds two entries to the kernel's ARP table, which all containers share with their host, and which has room for
+ * 1024.
  */
-const newcomers = { most: 45, ms: 50 };
+const firstTestBatch = { most: 45, ms: 50 };
 
 /**
  * Tests tunnels with packets. Each end sends an empty frame into OVN's own tunnel port, and the port of the other end
@@ -60,10 +64,10 @@ const newcomers = { most: 45, ms: 50 };
  * configuration.
  */
 export class TunnelProbe {
-  #tests = new Map<string, Test>();
-  #newcomersAt: Millis = 0;
-  /** The last turn that was given to a working tunnel. */
-  #lastTurn: Millis = 0;
+  #tests = new Map<string, TunnelTest>();
+  #nextBatchAt: Millis = 0;
+  /** The latest time at which a test of a working tunnel is scheduled. */
+  #lastScheduledAt: Millis = 0;
   #stopTimer: () => void = () => {};
 
   constructor(
@@ -84,15 +88,15 @@ export class TunnelProbe {
     return this.#tests.get(key)?.crosses ?? null;
   }
 
-  /** Whether a test has ended, with or without a result. */
+  /** Whether a test of this tunnel has finished, with or without a result. */
   tried(key: string): boolean {
     return this.#tests.get(key)?.tried === true;
   }
 
-  /** A result is about to come: the first one of a tunnel, or that it is down. */
+  /** Whether a result is imminent: the first one of a tunnel, or the decision that one is down. */
   get deciding(): boolean {
     const tests = [...this.#tests.values()];
-    if (this.#newcomersAt <= this.now() && tests.some(({ dueAt }) => dueAt === null)) return true;
+    if (this.#nextBatchAt <= this.now() && tests.some(({ dueAt }) => dueAt === null)) return true;
     return tests.some(({ crosses, busy, lost }) => (lost > 0 ? crosses !== false : busy && crosses === null));
   }
 
@@ -104,20 +108,24 @@ export class TunnelProbe {
     this.#stopTimer();
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
     if (idle.length === 0) return;
-    const next = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#newcomersAt));
+    const next = Math.min(...idle.map(({ dueAt }) => dueAt ?? this.#nextBatchAt));
     this.#stopTimer = nodeTimers.after(Math.max(0, next - this.now()), () => void this.#round());
   }
 
   async #round(): Promise<void> {
     const startedAt = this.now();
     const idle = [...this.#tests.values()].filter(({ busy }) => !busy);
-    const waiting = startedAt < this.#newcomersAt ? [] : idle.filter(({ dueAt }) => dueAt === null);
-    const first = waiting.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, newcomers.most);
-    if (first.length > 0 && this.#tests.size > newcomers.most)
-      this.#newcomersAt = startedAt + first.length * newcomers.ms;
-    // Those that are almost due come along, since a round costs the same with more tunnels.
-    const early = (test: Test) => (test.crosses === true && test.lost === 0 ? rest.least / 2 : 0);
-    const due = [...first, ...idle.filter((test) => test.dueAt !== null && test.dueAt - early(test) <= startedAt)];
+    const waiting = startedAt < this.#nextBatchAt ? [] : idle.filter(({ dueAt }) => dueAt === null);
+    const first = waiting.toSorted((a, b) => a.tunnel.rank - b.tunnel.rank).slice(0, firstTestBatch.most);
+    if (first.length > 0 && this.#tests.size > firstTestBatch.most)
+      this.#nextBatchAt = startedAt + first.length * firstTestBatch.ms;
+    // Tests that are almost due join this round, since a round costs the same with more tunnels.
+    const earlyAllowanceMs = (test: TunnelTest) =>
+      test.crosses === true && test.lost === 0 ? testIntervalMs.least / 2 : 0;
+    const due = [
+      ...first,
+      ...idle.filter((test) => test.dueAt !== null && test.dueAt - earlyAllowanceMs(test) <= startedAt),
+    ];
     for (const test of due) Object.assign(test, { busy: true, dueAt: startedAt });
     this.#schedule();
     const results = await sendAndCount(due.map(({ tunnel }) => tunnel));
@@ -126,8 +134,8 @@ export class TunnelProbe {
     if (changes.includes(true)) this.onChange();
   }
 
-  /** @returns whether there is something new to show */
-  #record(test: Test, counts: Counts | null, startedAt: Millis): boolean {
+  /** Records the result of a test, and schedules the next one. @returns whether there is something new to show */
+  #record(test: TunnelTest, counts: Counts | null, startedAt: Millis): boolean {
     const { crosses, lost, counters } = test;
     const crossed = counts?.after.every((count, end) => count > ((counters ?? counts.before)[end] ?? count)) ?? null;
     test.counters = crossed === false ? (counts?.before ?? null) : null;
@@ -139,27 +147,31 @@ export class TunnelProbe {
     const isDown =
       test.lost >= toleratedLoss.tests && now - test.lostSince >= toleratedLoss.ms * test.tunnel.timeoutFactor;
     if (crossed !== false || isDown) test.crosses = crossed;
-    test.dueAt = this.#nextTurn(test, now);
-    if (crosses !== false && test.crosses === false) for (const { node } of test.tunnel.ends) this.#suspect(node, now);
+    test.dueAt = this.#scheduleNextTest(test, now);
+    if (crosses !== false && test.crosses === false)
+      for (const { node } of test.tunnel.ends) this.#retestNodeTunnels(node, now);
     return test.crosses !== crosses || (crossed !== false && (lost > 0 || crosses === null));
   }
 
-  #nextTurn({ crosses, lost }: Test, now: Millis): Millis {
+  #scheduleNextTest({ crosses, lost }: TunnelTest, now: Millis): Millis {
     if (crosses === true && lost === 0)
-      return (this.#lastTurn = Math.max(now + rest.least, this.#lastTurn + rest.perTunnel));
+      return (this.#lastScheduledAt = Math.max(
+        now + testIntervalMs.least,
+        this.#lastScheduledAt + testIntervalMs.perTunnel,
+      ));
     if (crosses !== false && lost > 0) return now + Math.min(500, 5 * 2 ** lost);
     const broken = [...this.#tests.values()].filter((test) => test.crosses !== true && test.dueAt !== null);
-    return now + Math.max(rest.broken, broken.length * rest.perTunnel);
+    return now + Math.max(testIntervalMs.broken, broken.length * testIntervalMs.perTunnel);
   }
 
   /**
-   * If several tunnels of a node lose packets, its others do not wait for their turn, which takes minutes in a large
-   * lab.
+   * If several tunnels of a node lose packets, makes its other tunnels due at once. In a large lab, their regular turn
+   * could be minutes away.
    */
-  #suspect(node: string, now: Millis): void {
-    const own = [...this.#tests.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
-    if (own.filter(({ lost }) => lost > 0).length < 2) return;
-    for (const test of own) if (test.crosses === true && test.lost === 0) test.dueAt = now;
+  #retestNodeTunnels(node: string, now: Millis): void {
+    const nodeTests = [...this.#tests.values()].filter(({ tunnel }) => tunnel.ends.some((end) => end.node === node));
+    if (nodeTests.filter(({ lost }) => lost > 0).length < 2) return;
+    for (const test of nodeTests) if (test.crosses === true && test.lost === 0) test.dueAt = now;
   }
 }
 
@@ -168,21 +180,25 @@ interface Counts {
   readonly after: Counters;
 }
 
-/** For each tunnel what its ends have received before and after both sent a packet; null if an end did not respond. */
+/**
+ * Sends a packet from both ends of each tunnel, and returns the ends' receive counters from before and after. An entry
+ * is null if an end did not respond.
+ */
 async function sendAndCount(tunnels: readonly ProbedTunnel[]): Promise<readonly (Counts | null)[]> {
   const ports = new Map<Bridge, number[]>();
   for (const { bridge, port } of tunnels.flatMap(({ ends }) => ends))
     ports.set(bridge, [...(ports.get(bridge) ?? []), port]);
-  const onEach = async <T>(bridges: readonly Bridge[], ask: (bridge: Bridge, ports: number[]) => Promise<T>) =>
-    new Map(await Promise.all(bridges.map(async (one) => [one, await ask(one, ports.get(one) ?? [])] as const)));
+  const onEach = async <T>(bridges: readonly Bridge[], request: (bridge: Bridge, ports: number[]) => Promise<T>) =>
+    new Map(await Promise.all(bridges.map(async (one) => [one, await request(one, ports.get(one) ?? [])] as const)));
 
-  const before = await onEach([...ports.keys()], (bridge, own) => bridge.received(own));
+  const before = await onEach([...ports.keys()], (bridge, bridgePorts) => bridge.received(bridgePorts));
   const responding = [...ports.keys()].filter((bridge) => before.get(bridge) !== null);
-  const sent = await onEach(responding, (bridge, own) => bridge.send(own));
-  const after = await onEach(responding, (bridge, own) => bridge.received(own));
+  const sent = await onEach(responding, (bridge, bridgePorts) => bridge.send(bridgePorts));
+  const after = await onEach(responding, (bridge, bridgePorts) => bridge.received(bridgePorts));
   return tunnels.map(({ ends }) => {
-    const of = (counts: typeof before) => ends.flatMap(({ bridge, port }) => counts.get(bridge)?.get(port) ?? []);
-    const counts = { before: of(before), after: of(after) };
+    const selectCounters = (counts: typeof before) =>
+      ends.flatMap(({ bridge, port }) => counts.get(bridge)?.get(port) ?? []);
+    const counts = { before: selectCounters(before), after: selectCounters(after) };
     const isComplete = counts.before.length === 2 && counts.after.length === 2;
     return isComplete && ends.every(({ bridge }) => sent.get(bridge) === true) ? counts : null;
   });

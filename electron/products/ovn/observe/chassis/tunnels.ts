@@ -4,7 +4,7 @@ import { elements, stringMap, text, type Tables } from '../../../../../shared/ov
 import type { TableRequests } from '../ovsdb/monitors.ts';
 
 /**
- * The followed tables of a node's Open_vSwitch database: OVN's settings, and its Geneve ports
+ * The monitored tables of a node's Open_vSwitch database: OVN's settings, and its Geneve ports
  * (ovs-vswitchd.conf.db(5)).
  */
 export const switchTables: TableRequests = {
@@ -15,29 +15,33 @@ export const switchTables: TableRequests = {
   },
 };
 
-/** The tunnel ends of one node. */
+/** A node, with the tunnel ports that its Open vSwitch has towards other nodes. */
 export interface TunnelEnds {
   readonly node: string;
   readonly runs: boolean;
-  /** Its addresses on networks from which it is disconnected. */
+  /** The node's addresses on networks from which it is disconnected. */
   readonly detached: readonly string[];
-  /** Its Open vSwitch responds. Otherwise `remotes` are the last known ones. */
+  /** Whether its Open vSwitch responds. If not, `remotes` are the last known tunnel ports. */
   readonly answers: boolean;
   readonly remotes: readonly TunnelEnd[];
 }
 
+/** One Geneve port of a node, i.e. its end of a tunnel. */
 export interface TunnelEnd {
-  /** Of the other end. */
+  /** The address of the other end. */
   readonly address: string;
-  /** Its OpenFlow port; null until ovs-vswitchd has made it. */
+  /** The OpenFlow port number, or null until ovs-vswitchd has created the port. */
   readonly port: number | null;
-  /** Not in error, and not down by BFD where BFD runs. */
+  /** Whether the port has no error, and its BFD session, if it has one, is up. */
   readonly works: boolean;
-  /** Set where BFD runs: whether its session is up. */
+  /** Whether its BFD session is up. Omitted if BFD does not run on the tunnel. */
   readonly bfd?: boolean;
 }
 
-/** Two nodes of which at least one has a tunnel end towards the other, with at most one end of each. */
+/**
+ * Two nodes of which at least one has a tunnel port towards the other. `reports` has at most one port of each; `by` is
+ * the node that has it.
+ */
 export interface TunnelPair {
   readonly from: TunnelEnds;
   readonly to: TunnelEnds;
@@ -45,8 +49,8 @@ export interface TunnelPair {
 }
 
 /**
- * The ends of OVN's tunnels in a node's Open_vSwitch database. They take their key from the flow; a port with a fixed
- * key is the user's own.
+ * Extracts the ends of OVN's tunnels from a node's Open_vSwitch database. OVN's ports take their key from the flow. A
+ * port with a fixed key was created by the user, and is skipped.
  */
 export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
   return [...tables.table('Interface').values()].flatMap((row) => {
@@ -61,7 +65,7 @@ export function readTunnelEnds(tables: Tables): readonly TunnelEnd[] {
   });
 }
 
-/** The pairs of nodes with a tunnel, sorted by name. Tunnels to addresses outside the lab are left out. */
+/** Lists the pairs of nodes that have a tunnel, sorted by name. Tunnels to addresses outside the lab are left out. */
 export function tunnelPairs(
   ends: readonly TunnelEnds[],
   nodeAt: (address: string) => string | null,
@@ -83,7 +87,10 @@ export function tunnelPairs(
   );
 }
 
-/** @param crosses whether packets were just seen to cross it in both directions; null if that is unknown */
+/**
+ * Builds the view of a tunnel. Its state is `half` if only one of the nodes has a port for it.
+ * @param crosses whether packets were just seen to cross it in both directions; null if that is unknown
+ */
 export function tunnelView(pair: TunnelPair, crosses: boolean | null): TunnelView {
   return { from: pair.from.node, to: pair.to.node, type: 'geneve', state: tunnelState(pair, crosses) };
 }

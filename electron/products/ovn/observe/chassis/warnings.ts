@@ -13,44 +13,53 @@ import {
   type ChassisProblem,
 } from './causes.ts';
 
-/** Those that ovn-controller knows. */
+/** The encapsulation types that ovn-controller supports. */
 const encapTypes = /\b(?:geneve|vxlan|stt)\b/;
 
+/** Everything that the warnings about chassis and tunnels are derived from. */
 export interface ChassisPicture extends ChassisContext {
   readonly tunnels: readonly TunnelView[];
-  /** The Southbound accepts clients. Otherwise its own warning explains why chassis are not connected or registered. */
+  /**
+   * Whether the Southbound accepts clients. If not, its own warning explains why chassis are not connected or
+   * registered.
+   */
   readonly southboundWorks: boolean;
 }
 
-/** Warnings about nodes that do not work as a chassis, and about tunnels that are down between nodes that do. */
-export function chassisWarnings(picture: ChassisPicture, isDue: IsDue): readonly Warning[] {
-  const { chassis, tunnels, southboundWorks } = picture;
+/**
+ * Returns the warnings about nodes that do not work as a chassis, and about tunnels that are down between nodes that
+ * do.
+ * @param isDue debounces a problem: it tells whether the problem has persisted long enough to be reported
+ */
+export function chassisWarnings(inputs: ChassisPicture, isDue: IsDue): readonly Warning[] {
+  const { chassis, tunnels, southboundWorks } = inputs;
   const working = new Map<string, ChassisFacts>();
   const warnings = chassis.flatMap((one): readonly Warning[] => {
-    const problem = problemOf(picture, one);
+    const problem = findProblem(inputs, one);
     const needsSouthbound = ['disconnected', 'unregistered', 'behind'].includes(problem?.is ?? '');
     if (problem === null || (needsSouthbound && !southboundWorks)) {
       working.set(one.node, one);
       return [];
     }
-    const kind = delayOf(problem);
-    // A chassis that makes progress is only slow.
+    const kind = getDebounceKind(problem);
+    // For a lagging chassis, the debounce key includes the `nb_cfg` that it has confirmed. Progress thus restarts the
+    // delay, because such a chassis is only slow.
     if (!isDue(`${one.node} ${problem.is === 'behind' ? problem.has : kind}`, kind, [one], problem.is === 'behind')) {
       if (problem.is === 'behind') working.set(one.node, one);
       return [];
     }
     const peers = needsSouthbound ? { peers: [] } : {};
-    return [{ code: 'chassis/not-working', ...explainChassis(picture, one, problem), node: one.node, ...peers }];
+    return [{ code: 'chassis/not-working', ...explainChassis(inputs, one, problem), node: one.node, ...peers }];
   });
-  const dead = tunnels.filter(({ from, to, state }) => {
+  const brokenTunnels = tunnels.filter(({ from, to, state }) => {
     const ends = [working.get(from), working.get(to)].filter((end) => end !== undefined);
     if (ends.length < 2 || (state !== 'down' && (state !== 'half' || !southboundWorks))) return false;
     return isDue(`${from} ${to} ${state}`, state, ends);
   });
-  return [...warnings, ...tunnelWarnings(picture, dead)];
+  return [...warnings, ...tunnelWarnings(inputs, brokenTunnels)];
 }
 
-function problemOf(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
+function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, registered, lag, settings } = chassis;
   if (fault !== null) return fault;
   const quote = versionMismatch(context, chassis);
@@ -63,7 +72,7 @@ function problemOf(context: ChassisContext, chassis: ChassisFacts): ChassisProbl
   return lag === null ? null : { is: 'behind', has: lag };
 }
 
-function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {
+function getDebounceKind({ is }: ChassisProblem): Parameters<IsDue>[1] {
   if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older' || is === 'other-bridge')
     return 'certain';
   if (is === 'stopped' || is === 'failing' || is === 'no-bridge' || is === 'unconfigured') return 'absent';
@@ -71,28 +80,28 @@ function delayOf({ is }: ChassisProblem): Parameters<IsDue>[1] {
 }
 
 /**
- * One warning for each node with a wrong address, or else that explains the most of these tunnels, since the cause is
- * usually there.
+ * Groups broken tunnels into one warning per suspected node. A node with wrong tunnel settings is blamed first,
+ * otherwise the node that most of the tunnels share, since the cause is usually there.
  */
-function tunnelWarnings(picture: ChassisPicture, dead: readonly TunnelView[]): readonly Warning[] {
+function tunnelWarnings(inputs: ChassisPicture, brokenTunnels: readonly TunnelView[]): readonly Warning[] {
   const peers = new Map<string, string[]>();
-  for (const { from, to } of dead) {
+  for (const { from, to } of brokenTunnels) {
     peers.set(to, [...(peers.get(to) ?? []), from]);
     peers.set(from, [...(peers.get(from) ?? []), to]);
   }
-  const [worst] = [...peers]
-    .map(([node, others]) => ({ node, others, advice: encapAdvice(picture, node) }))
+  const [suspect] = [...peers]
+    .map(([node, others]) => ({ node, others, advice: encapAdvice(inputs, node) }))
     .toSorted((a, b) => Number(b.advice !== null) - Number(a.advice !== null) || b.others.length - a.others.length);
-  if (worst === undefined) return [];
-  const { node, others, advice } = worst;
-  const which = others.length === 1 ? 'tunnel' : 'tunnels';
+  if (suspect === undefined) return [];
+  const { node, others, advice } = suspect;
+  const noun = others.length === 1 ? 'tunnel' : 'tunnels';
   const names = others.length > 4 ? `${others.length} other nodes` : listed(others);
   const warning: Warning = {
     code: 'tunnel/down',
-    message: `Packets do not cross ${node}'s ${which} to ${names}, although the nodes are running.`,
-    ...(advice ?? unknownCause(`Tunnels use UDP port 6081 on ${picture.lab}-underlay.`)),
+    message: `Packets do not cross ${node}'s ${noun} to ${names}, although the nodes are running.`,
+    ...(advice ?? unknownCause(`Tunnels use UDP port 6081 on ${inputs.lab}-underlay.`)),
     node,
   };
-  const rest = dead.filter(({ from, to }) => from !== node && to !== node);
-  return [warning, ...tunnelWarnings(picture, rest)];
+  const remainingTunnels = brokenTunnels.filter(({ from, to }) => from !== node && to !== node);
+  return [warning, ...tunnelWarnings(inputs, remainingTunnels)];
 }

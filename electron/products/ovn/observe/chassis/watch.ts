@@ -18,20 +18,23 @@ const geneve = { network: 'underlay', port: 6081 };
 /** Where the daemons of a chassis are in a node. */
 export type ChassisDaemons = ChassisContext['daemons'];
 
-/** What the databases say about the chassis. */
+/** What OVN's databases and the product report about the chassis. */
 export interface ChassisRegistry {
-  /** The names of the chassis that the Southbound lists for a node. */
+  /** Returns the names of the chassis that the Southbound lists for a node. */
   readonly namesOn: (node: string) => readonly string[];
-  /** By the name of a chassis. */
+  /** The `nb_cfg` that each lagging chassis has confirmed, by chassis name. */
   readonly lags: ReadonlyMap<string, ChassisFacts['lag']>;
   readonly southboundWorks: boolean;
   readonly northdVersion: string | null;
   readonly remotes: string | null;
-  /** False if the product says that the node is no chassis. */
+  /** Returns false if the product reports that the node is not a chassis. */
   readonly isEnabled: (node: string) => boolean;
 }
 
-/** The chassis of a lab and the tunnels between them. */
+/**
+ * Observes the chassis of a lab and the tunnels between them. It monitors each node's Open vSwitch, polls its daemons,
+ * and tests the tunnels with packets.
+ */
 export class ChassisWatch implements Part {
   readonly switches: NodeSources<SwitchSource>;
   readonly #chassis: NodeSources<ChassisSource>;
@@ -44,13 +47,13 @@ export class ChassisWatch implements Part {
     private readonly daemons: ChassisDaemons,
   ) {
     const { sockets, now, changed: onChange } = lab;
-    const on = ({ id, name }: WatchedNode) => ({ sockets: sockets(id), node: name, now, onChange });
+    const buildSourceOptions = ({ id, name }: WatchedNode) => ({ sockets: sockets(id), node: name, now, onChange });
     this.switches = new NodeSources(
-      (node) => new SwitchSource({ ...on(node), socket: `${daemons.database.run}/db.sock` }),
+      (node) => new SwitchSource({ ...buildSourceOptions(node), socket: `${daemons.database.run}/db.sock` }),
     );
     this.#chassis = new NodeSources((node) => {
       const hasDatabase = () => this.switches.of(node.name)?.answers === true;
-      return new ChassisSource({ ...on(node), daemons, hasDatabase });
+      return new ChassisSource({ ...buildSourceOptions(node), daemons, hasDatabase });
     });
     this.#probe = new TunnelProbe(now, onChange);
     this.#delays = new FaultDelays(lab);
@@ -65,22 +68,28 @@ export class ChassisWatch implements Part {
     return this.lab.nodes.running.every((node) => this.switches.of(node)?.settled !== false);
   }
 
-  /** A first result or a warning is about to come. */
+  /** Whether a first result or a warning is imminent. */
   get waiting(): boolean {
     return this.#probe.deciding || this.#delays.waiting || this.#chassis.all.some(({ asking }) => asking);
   }
 
-  /** See `ChassisView.connected`. */
+  /**
+   * Whether the node's ovn-controller is connected to the Southbound, and its daemons have no fault (see
+   * `ChassisView.connected`).
+   */
   isConnected(node: string): boolean {
     return this.#chassis.of(node)?.works === true;
   }
 
-  /** That of its ovn-controller. */
+  /** Returns the version of a node's ovn-controller, or null if it is unknown. */
   versionOn(node: string): string | null {
     return this.#chassis.of(node)?.version ?? null;
   }
 
-  /** See `GatewayChassis.bfd`. */
+  /**
+   * Returns whether any other node has a working BFD session to this one, or null if none has a session (see
+   * `GatewayChassis.bfd`).
+   */
   bfdOf(node: string): 'up' | 'down' | null {
     const { nodes } = this.lab;
     const sessions = this.switches.all
@@ -90,7 +99,10 @@ export class ChassisWatch implements Part {
     return sessions.some(({ bfd }) => bfd) ? 'up' : 'down';
   }
 
-  /** The current state. From now on the tunnels and chassis in it are tested. */
+  /**
+   * Returns the current tunnels and the warnings about chassis. It also selects which tunnels and chassis are tested
+   * from then on.
+   */
   look(
     registry: ChassisRegistry,
     find: FindQuote,
@@ -108,16 +120,16 @@ export class ChassisWatch implements Part {
     });
     const byName = new Map(nodes.all.map((node, index) => [node.node, { ...node, index }]));
     const pairs = tunnelPairs(ends, (address) => nodes.at(address));
-    const probed = pairs.map((pair) => this.#probed(pair, byName));
+    const probed = pairs.map((pair) => this.#buildProbedTunnel(pair, byName));
     if (!this.#closed) this.#probe.set(probed.filter((tunnel) => tunnel !== null));
     const tunnels = pairs.map((pair, index) =>
       tunnelView(pair, this.#isCut(pair.from.node, pair.to.node) ? false : this.#crosses(probed[index] ?? null)),
     );
-    const chassis = nodes.all.flatMap((found) => this.#factsOf(found, registry) ?? []);
+    const chassis = nodes.all.flatMap((foundNode) => this.#collectFacts(foundNode, registry) ?? []);
     const { southboundWorks, northdVersion, remotes } = registry;
-    // The faults of links have warnings of their own.
+    // Tunnels over a link with injected packet loss are left out, because link faults have warnings of their own.
     const unexplained = tunnels.filter(({ from, to }) => this.lab.links.between(from, to, geneve).loss === 0);
-    const picture = {
+    const warningInputs = {
       lab: request.name,
       daemons: this.daemons,
       chassis,
@@ -127,7 +139,7 @@ export class ChassisWatch implements Part {
       remotes,
       find,
     };
-    return { tunnels, warnings: this.#delays.round((isDue) => chassisWarnings(picture, isDue)) };
+    return { tunnels, warnings: this.#delays.round((isDue) => chassisWarnings(warningInputs, isDue)) };
   }
 
   close(): void {
@@ -138,17 +150,21 @@ export class ChassisWatch implements Part {
     this.switches.close();
   }
 
-  /** Null if the node is not meant to work as a chassis now. It is only checked otherwise. */
-  #factsOf(found: FoundNode, { namesOn, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
-    const { node, state, since, timeoutFactor = 1 } = found;
+  /**
+   * Collects the facts about a node's chassis, or returns null if the node should not work as a chassis at present.
+   * Polling of its daemons is enabled only if it should.
+   */
+  #collectFacts(foundNode: FoundNode, { namesOn, lags, isEnabled }: ChassisRegistry): ChassisFacts | null {
+    const { node, state, since, timeoutFactor = 1 } = foundNode;
     const settings = this.switches.of(node)?.settings ?? null;
     const names = namesOn(node);
-    const isMeant = isEnabled(node) && (names.length > 0 || settings?.has('ovn-remote') === true);
-    const wanted = isMeant && state === 'running' && detachedAddresses(found).length === 0;
+    const isChassis = isEnabled(node) && (names.length > 0 || settings?.has('ovn-remote') === true);
+    const shouldPoll = isChassis && state === 'running' && detachedAddresses(foundNode).length === 0;
     const source = this.#chassis.of(node);
-    // A check needs to know whether the database of the switch responds.
-    source?.want(wanted && this.switches.of(node)?.asking !== true);
-    if (!wanted) return null;
+    // Polling waits for the first response of the switch's database, because a poll needs to know whether that
+    // responds.
+    source?.want(shouldPoll && this.switches.of(node)?.asking !== true);
+    if (!shouldPoll) return null;
     const name = (settings === null ? names[0] : settings.get('system-id')) ?? '';
     return {
       node,
@@ -159,7 +175,7 @@ export class ChassisWatch implements Part {
       listedAs: names[0] ?? null,
       lag: lags.get(name) ?? null,
       settings,
-      underlay: addressOn(found, 'underlay'),
+      underlay: addressOn(foundNode, 'underlay'),
       version: source?.version ?? null,
     };
   }
@@ -170,13 +186,19 @@ export class ChassisWatch implements Part {
 
   #crosses(tunnel: ProbedTunnel | null): boolean | null {
     if (tunnel === null || !this.#probe.tried(tunnel.key)) return null;
-    // Without its bridge an end cannot be asked, but it certainly passes no packets.
+    // An end whose bridge is absent cannot be queried, but it certainly passes no packets.
     const isAbsent = tunnel.ends.some(({ node }) => this.#chassis.of(node)?.bridge.state === 'absent');
     return isAbsent ? false : this.#probe.crosses(tunnel.key);
   }
 
-  /** Null if the tunnel's state is known without packets, or they cannot be sent. */
-  #probed(pair: TunnelPair, nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>): ProbedTunnel | null {
+  /**
+   * Returns the tunnel to test for a pair of nodes, or null if its state is known without packets or they cannot be
+   * sent.
+   */
+  #buildProbedTunnel(
+    pair: TunnelPair,
+    nodes: ReadonlyMap<string, FoundNode & { readonly index: number }>,
+  ): ProbedTunnel | null {
     if (tunnelView(pair, true).state !== 'up' || this.#isCut(pair.from.node, pair.to.node)) return null;
     const [a, b] = pair.reports.flatMap(({ by, port, address }) => {
       const [node, bridge] = [nodes.get(by), this.#chassis.of(by)?.bridge];
@@ -184,7 +206,7 @@ export class ChassisWatch implements Part {
       return [{ ...node, bridge, port, key: [node.id, node.since, port, address].join(' ') }];
     });
     if (a === undefined || b === undefined) return null;
-    // Tunnels between neighbours come first, so that every node of a large lab is soon in a test.
+    // Tunnels between neighbouring nodes come first, so that every node of a large lab is soon covered by a test.
     const rank = Math.abs(a.index - b.index);
     return {
       key: `${a.key} ${b.key}`,

@@ -3,7 +3,7 @@ import { advise, type Advice } from '../../../../../shared/verdict/remedy.ts';
 import { explain } from '../../../../core/recipes/causes.ts';
 import type { Daemon, Silence } from './daemon-link.ts';
 
-/** What a daemon does, after its name. */
+/** The text for each reason why a daemon is unresponsive. It follows the daemon's name in a message. */
 export const silenceWords: Readonly<Record<Silence, string>> = {
   stopped: 'is not running',
   failing: 'keeps crashing',
@@ -11,10 +11,10 @@ export const silenceWords: Readonly<Record<Silence, string>> = {
   silent: 'does not respond',
 };
 
-/** Log lines that tell why a daemon ended or is busy, the best first. */
+/** Patterns of log lines that show why a daemon exited or is busy, the most informative first. */
 export const deathLines = [/\|(?:EMER|ERR)\|/, /\|fatal_signal\|/, /Unreasonably long \d+ms poll interval/];
 
-/** Log lines that tell why a client of OVSDB is not connected, the best first. */
+/** Patterns of log lines that show why a client of OVSDB is not connected, the most informative first. */
 export const connectionLines = [
   /\|stream_ssl\|(?:WARN|ERR)\|/,
   /server does not have \w+ database|server has stale data/,
@@ -22,33 +22,38 @@ export const connectionLines = [
   /connection attempt timed out/,
 ];
 
-/** Those of {@link connectionLines} that have one of these addresses or ports. Without any, all. */
-export function connectionLinesWith(words: readonly string[]): readonly RegExp[] {
-  const about = words.length === 0 ? '' : `^(?=.*(?:${words.join('|').replaceAll('.', '\\.')})\\b).*`;
-  return connectionLines.map(({ source }) => new RegExp(`${about}(?:${source})`));
+/**
+ * Restricts {@link connectionLogPatterns} to lines that contain one of these addresses or ports. With an empty list,
+ * they are not restricted.
+ */
+export function connectionLinesWith(addresses: readonly string[]): readonly RegExp[] {
+  const prefixPattern = addresses.length === 0 ? '' : `^(?=.*(?:${addresses.join('|').replaceAll('.', '\\.')})\\b).*`;
+  return connectionLines.map(({ source }) => new RegExp(`${prefixPattern}(?:${source})`));
 }
 
-/** Log lines that tell why a client of OVSDB cannot commit. */
+/** Patterns of log lines that show why a client of OVSDB cannot commit. */
 export const commitLines = [/transaction error/, /\|(?:WARN|ERR)\|/];
 
+/** A daemon of OVN or Open vSwitch that does not respond. */
 export interface SilentDaemon {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly node: string;
   readonly daemon: Daemon;
-  /** Reads the daemon's log. */
+  /** Finds a line in the daemon's log. */
   readonly quote: (patterns: readonly RegExp[]) => Quote | null;
 }
 
 /**
- * A repair for a daemon that somebody has stopped or frozen. Nothing is known to help one that keeps ending, or hangs.
+ * Suggests a repair for a daemon that was stopped or frozen. For one that keeps crashing or hangs no repair is known,
+ * so the advice only quotes its log.
  */
 export function silenceAdvice({ lab, node, daemon, quote }: SilentDaemon, silence: Silence): Advice {
-  const run = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
+  const adviseCommand = (lead: string, command: string) => advise(lab, lead, { do: 'type', node, command });
   const { program, service } = daemon;
   if (silence === 'frozen')
-    return run('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
+    return adviseCommand('It got SIGSTOP. Let it continue', `pkill -CONT -F ${daemon.run}/${program}.pid`);
   if (silence === 'stopped' && service !== undefined)
-    return run('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
+    return adviseCommand('Its service is down. Start it', daemon.start ?? `sv up ${service}`);
   return explain(quote(deathLines), []);
 }

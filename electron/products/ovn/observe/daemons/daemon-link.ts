@@ -11,66 +11,73 @@ export interface Daemon {
   readonly program: string;
   /** The folder with its pid file and its unixctl socket. */
   readonly run: string;
-  /** The runit service that starts it. Missing if there is none. */
+  /** The runit service that starts it, if there is one. */
   readonly service?: string;
   /** The product's command that starts that service, if it is not `sv up`. */
   readonly start?: string;
 }
 
 /**
- * Why a daemon gives no answer. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run,
- * although runit starts it. `frozen`: by SIGSTOP. `silent`: it runs, and may be busy.
+ * Why a daemon does not respond. `stopped`: it does not run, and nothing tries to start it. `failing`: it does not run,
+ * although runit keeps starting it. `frozen`: it got SIGSTOP. `silent`: it runs, and may be busy.
  */
 export type Silence = 'stopped' | 'failing' | 'frozen' | 'silent';
 
-/** Milliseconds for an answer. */
-const limit = 3000;
+/** How long a daemon may take to respond. */
+const responseTimeoutMs = 3000;
 
 /**
- * The state that runit wants for a service: `u` or `d`. Empty if it does not supervise it.
+ * Reads the state in which runit has been told to keep a service: `u` (up) or `d` (down). Returns an empty string if
+ * runit does not supervise it.
  * @throws LabError 'source/silent'
  */
-export async function wantedState(sockets: NodeSockets, service: string, timeout: number): Promise<string> {
-  const status = await readFile(sockets, `file:/etc/service/${service}/supervise/status`, timeout);
+export async function wantedState(sockets: NodeSockets, service: string, timeoutMs: number): Promise<string> {
+  const status = await readFile(sockets, `file:/etc/service/${service}/supervise/status`, timeoutMs);
   return status?.toString('latin1').charAt(17) ?? '';
 }
 
-/** The unixctl socket of a daemon, found by its pid as `ovn-appctl` does. It stays open while the process lives. */
+/**
+ * A connection to the unixctl (control) socket of an OVN or Open vSwitch daemon, which is found by its pid as
+ * `ovn-appctl` does. It stays open while the process lives. If the daemon does not respond, the link finds out why.
+ */
 export class DaemonLink {
-  /** The words of its command line. Empty until it was found. */
+  /** The arguments of the daemon's command line. Empty until its process has been found. */
   words: readonly string[] = [];
   /**
-   * It has responded, or somebody had killed it or stopped its service before the first look. Otherwise its first start
-   * may be still to come.
+   * Whether the daemon is known to have run: it has responded, or it was killed or its service stopped before the
+   * initial poll. If not, its first start may still be to come.
    */
   hasRun = false;
   #session: JsonRpcSession | null = null;
   #version: string | null = null;
-  /** Of the process that responded last. */
+  /** The pid of the process that responded last. */
   #knownPid: number | null = null;
   #hasSeenService = false;
   #closed = false;
 
-  /** @param onEnd called when a process that was connected ends */
+  /** @param onEnd called when a connected process exits */
   constructor(
     private readonly sockets: NodeSockets,
     private readonly daemon: Daemon,
     private readonly onEnd: () => void = () => {},
   ) {}
 
-  /** E.g. `25.03.0`. Null unless it is connected. */
+  /** The daemon's version, e.g. `25.03.0`. Null unless it is connected. */
   get version(): string | null {
     return this.#session?.closed === false ? this.#version : null;
   }
 
-  /** @returns the trimmed answer to each command, or why there is none */
+  /**
+   * Sends unixctl commands to the daemon.
+   * @returns the trimmed response to each command, or the reason why the daemon does not respond
+   */
   async ask(...commands: readonly string[]): Promise<readonly string[] | Silence> {
     try {
       const session = this.#session?.closed === false ? this.#session : await this.#connect();
       if (typeof session === 'string') return session;
-      const answers = await Promise.all(commands.map((command) => session.call(command, [], this.#limit)));
+      const responses = await Promise.all(commands.map((command) => session.call(command, [], this.#timeoutMs)));
       this.hasRun = true;
-      return answers.map((answer) => (typeof answer === 'string' ? answer.trim() : ''));
+      return responses.map((response) => (typeof response === 'string' ? response.trim() : ''));
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       this.#drop();
@@ -78,11 +85,11 @@ export class DaemonLink {
     }
   }
 
-  /** Looks at the process only, for a daemon that has not answered. */
+  /** Finds out why a daemon has not responded, by inspecting its process only. */
   async whySilent(): Promise<Silence> {
     try {
-      const found = await this.#find();
-      return typeof found === 'string' ? found : 'silent';
+      const pidOrReason = await this.#findProcess();
+      return typeof pidOrReason === 'string' ? pidOrReason : 'silent';
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return 'silent';
@@ -94,8 +101,8 @@ export class DaemonLink {
     this.#drop();
   }
 
-  get #limit(): number {
-    return limit * this.sockets.timeoutFactor;
+  get #timeoutMs(): number {
+    return responseTimeoutMs * this.sockets.timeoutFactor;
   }
 
   #drop(): void {
@@ -106,28 +113,32 @@ export class DaemonLink {
 
   async #connect(): Promise<JsonRpcSession | Silence> {
     const { program, run } = this.daemon;
-    const pid = await this.#find();
+    const pid = await this.#findProcess();
     if (typeof pid === 'string') return pid;
     this.words = (await this.#read(`/proc/${pid}/cmdline`)).split('\0');
     if (this.#closed) return 'silent';
     const socket = this.sockets.open(`${run}/${program}.${pid}.ctl`);
     const session = new JsonRpcSession(program, socket, nodeTimers);
     this.#session = session;
-    // A process that ends closes its socket first. During a wait for that socket, its old status would still be shown.
+    // An exiting process closes its socket first. For a known process, give up at once if the socket is absent: while
+    // waiting for it, the old status would still be shown.
     if (pid === this.#knownPid) socket.onAbsent(() => session.close());
     session.onClose(() => {
       if (this.#session === session) this.onEnd();
     });
     this.#version = null;
-    // E.g. `ovn-northd 25.03.0`, and the version of its library in the next line.
-    const said = await session.call('version', [], this.#limit);
+    // The response is e.g. `ovn-northd 25.03.0`, with the version of its library in the next line.
+    const versionText = await session.call('version', [], this.#timeoutMs);
     this.#knownPid = pid;
-    this.#version = typeof said === 'string' ? (/\d+\.\d[\w.]*/.exec(said)?.[0] ?? null) : null;
+    this.#version = typeof versionText === 'string' ? (/\d+\.\d[\w.]*/.exec(versionText)?.[0] ?? null) : null;
     return session;
   }
 
-  /** Another process may have the pid by now, so the name is compared too. */
-  async #find(): Promise<number | Silence> {
+  /**
+   * Returns the pid of the daemon's running process, or the reason why there is none. The process name is compared too,
+   * because the pid may have been reused.
+   */
+  async #findProcess(): Promise<number | Silence> {
     const { program, run, service } = this.daemon;
     const pid = /^\d+$/m.exec(await this.#read(`${run}/${program}.pid`))?.[0];
     const stat = pid === undefined ? null : parseStat(await this.#read(`/proc/${pid}/stat`));
@@ -139,16 +150,17 @@ export class DaemonLink {
       this.hasRun ||= pid !== undefined;
       return 'stopped';
     }
-    const wanted = await wantedState(this.sockets, service, this.#limit);
-    // Later, a missing file `down` can also mean that the first start has just begun.
+    const wanted = await wantedState(this.sockets, service, this.#timeoutMs);
+    // A service that is down without the file `down` was stopped after it had run. This only holds on the first check:
+    // later, a missing file can also mean that the first start has just begun.
     if (wanted === 'd' && !this.#hasSeenService)
-      this.hasRun ||= (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#limit)) === null;
+      this.hasRun ||= (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#timeoutMs)) === null;
     this.#hasSeenService = true;
     return wanted === 'u' ? 'failing' : 'stopped';
   }
 
-  /** Empty if the file does not exist. @throws LabError 'source/silent' */
+  /** Reads a file in the node. Returns an empty string if it does not exist. @throws LabError 'source/silent' */
   async #read(path: string): Promise<string> {
-    return (await readFile(this.sockets, `file:${path}`, this.#limit))?.toString('latin1') ?? '';
+    return (await readFile(this.sockets, `file:${path}`, this.#timeoutMs))?.toString('latin1') ?? '';
   }
 }

@@ -3,33 +3,36 @@ import { Lasting } from '../../../../core/observers/lasting.ts';
 import type { ObservedLab } from '../../../../core/observers/observed-lab.ts';
 
 /**
- * Milliseconds. `start`: a node gets this long to start its daemons. `firstLook`: a problem that shows this soon after
- * the first answers is probably older.
+ * `start`: how long a node may take to start its daemons. `initialPoll`: a problem that appears this soon after the
+ * first responses probably existed before.
  */
-const times = { start: 15_000, firstLook: 5000 };
+const windowsMs = { start: 15_000, initialPoll: 5000 };
 /**
- * Milliseconds that a problem must last. `found`: it was there at the first look, and `inspect` waits for it. `begun`:
- * it was seen to begin, e.g. in a run.
+ * How long each kind of problem must persist before it is reported. `found` applies if it already existed at the
+ * initial poll, where `inspect` waits for it. `begun` applies if it was seen to begin, e.g. during a run.
  */
-const delays = {
-  /** Only a person causes it. */
+const debounceMs = {
+  /** A state that only a person causes, e.g. a paused daemon. */
   certain: { found: 0, begun: 0 },
-  /** The same, but an action may be restarting the daemon. */
+  /** A state that only a person causes, unless an action is restarting the daemon. */
   ended: { found: 0, begun: 2000 },
   absent: { found: 3000, begun: 15_000 },
-  /** It has missed an answer already. */
+  /** A daemon that has already missed a response. */
   busy: { found: 4000, begun: 25_000 },
-  /** It also ends by itself after a change of leader: a client tries one of three servers only every 8 s. */
+  /**
+   * A problem that also clears by itself after a change of leader: a client tries one of three servers only every 8 s.
+   */
   slow: { found: 6000, begun: 25_000 },
-  /** A server takes 10 s to drop a client that is dead, and its lock with it. */
+  /** No progress. A server takes 10 s to drop a dead client, and with it that client's lock. */
   stalled: { found: 6000, begun: 15_000 },
   down: { found: 0, begun: 5000 },
   half: { found: 5000, begun: 25_000 },
 };
 
-/** Milliseconds for which an election can hide a backlog. Later, one with the same key is a new one. */
-const longestHidden = 60_000;
+/** How long an election can hide a backlog. After that, a backlog with the same key counts as new. */
+const maxHiddenBacklogMs = 60_000;
 
+/** The facts about a node on which the delay of its warnings depends. */
 export interface TimedNode {
   /** When the node started. */
   readonly since: Millis | null;
@@ -37,28 +40,32 @@ export interface TimedNode {
 }
 
 /**
- * Reports that a problem of these nodes exists now.
- * @param isBacklog the key names work that is not done. If it is seen again, e.g. after an election has hidden it, it
- *   has lasted all the time
- * @returns whether it has lasted long enough for a warning
+ * Reports that a problem of these nodes exists at present.
+ * @param key identifies the problem across rounds
+ * @param isBacklog whether the key names unprocessed work. If the same work is seen again, e.g. after an election has
+ *   hidden it, the problem counts as having persisted throughout
+ * @returns whether the problem has persisted long enough for a warning
  */
 export type IsDue = (
   key: string,
-  kind: keyof typeof delays,
+  kind: keyof typeof debounceMs,
   nodes: readonly TimedNode[],
   isBacklog?: boolean,
 ) => boolean;
 
 /**
- * How long problems of daemons and tunnels have lasted. The time that they need depends on when they began, and on the
- * age of their nodes.
+ * Debounces the problems of daemons and tunnels, so that transient ones cause no warning. How long a problem must
+ * persist depends on its kind, on whether it existed at the initial poll, and on how recently its nodes started.
  */
 export class FaultDelays {
   readonly #openedAt: Millis;
   readonly #lasting: Lasting;
-  /** The problems of the last round, and whether each was there at the first look. */
+  /** The problems of the last round, and whether each already existed at the initial poll. */
   #problems = new Map<string, boolean>();
-  /** The backlogs that have lasted long enough, each with the start of its nodes, and when they were last seen. */
+  /**
+   * The backlogs that have persisted long enough, with the time at which each was last seen. The key includes the start
+   * times of their nodes.
+   */
   readonly #backlogs = new Map<string, Millis>();
   #roundAt = 0;
   #waiting = false;
@@ -68,7 +75,7 @@ export class FaultDelays {
     this.#lasting = new Lasting(lab.changed);
   }
 
-  /** A problem that was there at the first look gets its warning within seconds. */
+  /** Whether a problem that existed at the initial poll will get its warning within seconds. */
   get waiting(): boolean {
     return this.#waiting;
   }
@@ -77,14 +84,14 @@ export class FaultDelays {
     this.#lasting.close();
   }
 
-  /** See `Lasting.round`. */
+  /** Runs one evaluation. Problems that `check` does not report again are forgotten (see `Lasting.round`). */
   round<T>(check: (isDue: IsDue) => T): T {
     const now = this.lab.now();
-    const before = this.#problems;
+    const previousProblems = this.#problems;
     this.#problems = new Map();
     this.#waiting = false;
     for (const [backlog, at] of this.#backlogs)
-      if (at < this.#roundAt && now - at > longestHidden) this.#backlogs.delete(backlog);
+      if (at < this.#roundAt && now - at > maxHiddenBacklogMs) this.#backlogs.delete(backlog);
     this.#roundAt = now;
     return this.#lasting.round(now, (lasts) =>
       check((key, kind, nodes, isBacklog = false) => {
@@ -94,16 +101,19 @@ export class FaultDelays {
           return true;
         }
         const timeoutFactor = Math.max(...nodes.map((node) => node.timeoutFactor));
-        const isOld = (at: Millis) =>
+        const isPastStartup = (at: Millis) =>
           kind === 'certain' ||
           kind === 'ended' ||
-          nodes.every(({ since }) => at - (since ?? 0) >= times.start * timeoutFactor);
-        const found =
-          before.get(key) ?? (isOld(this.#openedAt) && this.lab.settledFor() < times.firstLook * timeoutFactor);
-        this.#problems.set(key, found);
-        const ms = found ? delays[kind].found : Math.max(delays[kind].begun, isOld(now) ? 0 : times.start);
-        const due = lasts(key, ms * timeoutFactor);
-        if (!due && found) this.#waiting = true;
+          nodes.every(({ since }) => at - (since ?? 0) >= windowsMs.start * timeoutFactor);
+        const isPreexisting =
+          previousProblems.get(key) ??
+          (isPastStartup(this.#openedAt) && this.lab.settledFor() < windowsMs.initialPoll * timeoutFactor);
+        this.#problems.set(key, isPreexisting);
+        const delayMs = isPreexisting
+          ? debounceMs[kind].found
+          : Math.max(debounceMs[kind].begun, isPastStartup(now) ? 0 : windowsMs.start);
+        const due = lasts(key, delayMs * timeoutFactor);
+        if (!due && isPreexisting) this.#waiting = true;
         if (due && isBacklog) this.#backlogs.set(backlog, now);
         return due;
       }),

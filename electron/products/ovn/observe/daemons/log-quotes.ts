@@ -5,29 +5,31 @@ import type { ObservedLab, Part } from '../../../../core/observers/observed-lab.
 import { lastLines, quoteOf } from '../../../../core/recipes/causes.ts';
 import { ovsLogAt } from '../../logs.ts';
 
-/** Milliseconds between two readings of a log. */
-const pace = 5000;
+/** The interval between two reads of a log. */
+const pollIntervalMs = 5000;
 /**
- * Milliseconds. An error counts if it is this near to the end of the log, so that an old one does not explain a new
- * problem.
+ * A line only counts if it was logged this shortly before the end of the log, so that an old error does not explain a
+ * new problem.
  */
-const episode = 30_000;
+const recentWindowMs = 30_000;
 
 /**
- * Finds a line in the log of a node. Null if there is none, or the log has not been read yet.
- * @param patterns the best first
+ * Finds a line in the log of a node. Returns null if none matches, or the log has not been read yet.
+ * @param patterns in order of preference
  */
 export type FindQuote = (node: string, path: string, patterns: readonly RegExp[]) => Quote | null;
 
-interface Reading {
-  /** Null before the first reading has ended. */
+interface LogTail {
+  /** The last lines of the log, or null until the first read has finished. */
   lines: readonly LogLine[] | null;
   stop: () => void;
 }
 
-/** The ends of the logs that warnings quote. A log is only read for as long as a warning asks for it. */
+/**
+ * Polls the tails of the logs from which warnings quote lines. A log is only read for as long as a warning searches it.
+ */
 export class LogQuotes implements Part {
-  #readings = new Map<string, Reading>();
+  #readings = new Map<string, LogTail>();
   #closed = false;
 
   constructor(private readonly lab: Pick<ObservedLab, 'nodes' | 'sockets' | 'changed'>) {}
@@ -36,9 +38,9 @@ export class LogQuotes implements Part {
     return [...this.#readings.values()].some(({ lines }) => lines === null);
   }
 
-  /** The logs that `build` does not ask for are not read any more. */
+  /** Runs one evaluation of the warnings. Logs that `build` does not search are no longer read. */
   round<T>(build: (find: FindQuote) => T): T {
-    const used = new Map<string, Reading>();
+    const used = new Map<string, LogTail>();
     const result = build((node, path, patterns) => {
       const id = this.lab.nodes.named(node)?.id;
       if (id === undefined || this.#closed) return null;
@@ -57,10 +59,10 @@ export class LogQuotes implements Part {
     this.round(() => null);
   }
 
-  #open(id: string, node: string, path: string): Reading {
+  #open(id: string, node: string, path: string): LogTail {
     let isStopped = false;
     let stopTimer = () => {};
-    const reading: Reading = {
+    const reading: LogTail = {
       lines: null,
       stop: () => {
         isStopped = true;
@@ -70,27 +72,29 @@ export class LogQuotes implements Part {
     const read = async () => {
       const lines = (await lastLines(this.lab.sockets(id), node, ovsLogAt(path))) ?? [];
       if (isStopped) return;
-      const isNews = reading.lines === null || reading.lines.at(-1)?.text !== lines.at(-1)?.text;
+      const hasChanged = reading.lines === null || reading.lines.at(-1)?.text !== lines.at(-1)?.text;
       reading.lines = lines;
-      stopTimer = nodeTimers.after(pace, () => void read());
-      if (isNews) this.lab.changed();
+      stopTimer = nodeTimers.after(pollIntervalMs, () => void read());
+      if (hasChanged) this.lab.changed();
     };
     void read();
     return reading;
   }
 }
 
-/** The last line that matches the best pattern, near the end of the log. */
+/** Returns the last recent line that matches the most preferred pattern, or null if none does. */
 export function bestLine(lines: readonly LogLine[], patterns: readonly RegExp[]): Quote | null {
-  // These are logged by themselves, long after an error.
-  const end = lines.findLast(({ text }) => !text.includes('|memory|'))?.at ?? 0;
-  const recent = lines.filter(({ at, text }, index) => end - at <= episode && !isOver(text, lines.slice(index)));
+  // Memory statistics do not mark the end of the log, because they are logged unprompted, long after an error.
+  const lastLoggedAt = lines.findLast(({ text }) => !text.includes('|memory|'))?.at ?? 0;
+  const recent = lines.filter(
+    ({ at, text }, index) => lastLoggedAt - at <= recentWindowMs && !isResolved(text, lines.slice(index)),
+  );
   const [line] = patterns.flatMap((pattern) => recent.findLast(({ text }) => pattern.test(text)) ?? []);
   return line === undefined ? null : quoteOf(line);
 }
 
-/** Whether a line is about a failed attempt to connect, and a later attempt has worked. */
-function isOver(line: string, later: readonly LogLine[]): boolean {
+/** Whether a line is about a failed attempt to connect, and a later attempt has succeeded. */
+function isResolved(line: string, later: readonly LogLine[]): boolean {
   const remote = /\|reconnect\|\w+\|(\S+): connection attempt /.exec(line)?.[1];
   return remote !== undefined && later.some(({ text }) => text.endsWith(`|${remote}: connected`));
 }

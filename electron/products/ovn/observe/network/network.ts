@@ -7,7 +7,11 @@ import { readRouters } from './routers.ts';
 import { byName, byPriority, referred } from './rows.ts';
 import { readSwitches } from './switches.ts';
 
-/** The logical network in the followed tables of the Northbound. */
+/**
+ * Converts the monitored tables of the Northbound into the logical network that Quorate shows: switches, routers, port
+ * groups, address sets, ACLs and load balancers.
+ * @param places says on which chassis each port is bound
+ */
 export function readNetwork(
   tables: Tables,
   places: NetworkPlaces,

@@ -2,22 +2,22 @@ import type { ChassisView } from '../../../../../shared/model/logical-view.ts';
 import type { ChassisPlace, GatewayChassis } from '../../../../../shared/network/network.ts';
 import { flag, references, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 
-/** What is known about the nodes, apart from the databases. */
+/** What the observer knows about the nodes from sources other than OVN's databases. */
 export interface NodeFacts {
-  /** The node of the lab with that name or underlay address. */
+  /** Returns the lab's node that has the chassis' name or underlay address. */
   readonly nodeOf: (chassis: ChassisView) => string | null;
   readonly runs: (node: string) => boolean;
-  /** See `GatewayChassis.bfd`. */
+  /** Returns the state of the BFD sessions to a node (see `GatewayChassis.bfd`). */
   readonly bfdOf: (node: string) => GatewayChassis['bfd'];
 }
 
-/** A row of `Port_Binding`. */
+/** A row of `Port_Binding`: the chassis to which a port is bound, and whether it is up. */
 export interface Binding {
   readonly place: ChassisPlace | null;
   readonly up: boolean | null;
 }
 
-/** Where the Southbound says that chassis and ports are. */
+/** An index of the Southbound that maps chassis to the lab's nodes, and logical ports to the chassis that bind them. */
 export class NetworkPlaces {
   readonly chassis: readonly ChassisView[];
   readonly #byName: ReadonlyMap<string, ChassisPlace>;
@@ -50,7 +50,10 @@ export class NetworkPlaces {
     );
   }
 
-  /** The Northbound can name a chassis that does not exist. */
+  /**
+   * Returns the location of a chassis by its name. It has no node if the Northbound names a chassis that does not
+   * exist.
+   */
   named(chassis: string): ChassisPlace {
     return this.#byName.get(chassis) ?? { chassis, node: null, runs: false };
   }
@@ -60,7 +63,7 @@ export class NetworkPlaces {
     return { ...place, priority, bfd: place.node === null ? null : this.nodes.bfdOf(place.node) };
   }
 
-  /** The nodes that have a bridge for this physical network. */
+  /** Lists the nodes that have a bridge mapping for this physical network. */
   mapping(network: string): readonly string[] {
     return this.#mappings.filter((one) => one.network === network).map(({ node }) => node);
   }

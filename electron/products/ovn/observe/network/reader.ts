@@ -12,8 +12,8 @@ interface Contents {
   readonly socket: string;
 }
 
-/** What follows from the rows of both databases. */
-interface Reading {
+/** Everything that is derived from the rows of the Northbound and the Southbound. */
+interface DerivedNetwork {
   readonly network: LogicalNetwork;
   readonly backlog: ReturnType<typeof backlogOf>;
   readonly lags: ReturnType<typeof laggingChassis>;
@@ -21,12 +21,12 @@ interface Reading {
 }
 
 /**
- * Turns the rows of both databases into the logical network. A lab is looked at several times per second and can have
- * thousands of ports, so the result stays the same object until something that it depends on changes.
+ * Converts the rows of the Northbound and the Southbound into the logical network. A lab is evaluated several times per
+ * second and can have thousands of ports, so the result is memoised until one of its inputs changes.
  */
 export class NetworkReader {
   #inputs: readonly unknown[] = [];
-  #last: (Reading & { readonly outline: Omit<LogicalView, 'nb' | 'sb'> }) | null = null;
+  #last: (DerivedNetwork & { readonly outline: Omit<LogicalView, 'nb' | 'sb'> }) | null = null;
 
   constructor(
     private readonly nb: Contents,
@@ -34,10 +34,13 @@ export class NetworkReader {
     private readonly facts: NodeFacts,
   ) {}
 
-  /** @param nodes the names of all nodes */
-  read(nodes: readonly string[]): Reading & { readonly logical: LogicalView } {
+  /**
+   * Returns the current logical network, and how far northd and the chassis lag behind it.
+   * @param nodes the names of all nodes
+   */
+  read(nodes: readonly string[]): DerivedNetwork & { readonly logical: LogicalView } {
     const { nb, sb, facts } = this;
-    const sources = { northbound: sourceOf(nb), southbound: sourceOf(sb) };
+    const sources = { northbound: describeSource(nb), southbound: describeSource(sb) };
     const inputs = [
       ...[nb, sb].flatMap(({ watch }) => [watch.tables, watch.tables.revision]),
       JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
@@ -47,7 +50,7 @@ export class NetworkReader {
       this.#inputs = inputs;
       const network = readNetwork(nb.watch.tables, places, sources);
       this.#last = {
-        outline: { ...logicalOutline(nb.watch.tables, places), ...gatewaysOf(network) },
+        outline: { ...logicalOutline(nb.watch.tables, places), ...summariseGateways(network) },
         network,
         backlog:
           sources.northbound.answers && sources.southbound.answers ? backlogOf(nb.watch.tables, sb.watch.tables) : null,
@@ -60,13 +63,13 @@ export class NetworkReader {
   }
 }
 
-const sourceOf = ({ watch, socket }: Contents): NetworkSource => ({
+const describeSource = ({ watch, socket }: Contents): NetworkSource => ({
   answers: watch.observed().answers,
   node: watch.node,
   socket,
 });
 
-function gatewaysOf({ routers }: LogicalNetwork): Pick<LogicalView, 'gateways'> {
+function summariseGateways({ routers }: LogicalNetwork): Pick<LogicalView, 'gateways'> {
   const gateways = routers
     .flatMap(({ ports }) => ports.filter((port) => port.gateways.length > 0))
     .map(({ name, activeOn, gateways: all }) => {

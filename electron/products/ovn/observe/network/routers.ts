@@ -6,7 +6,7 @@ import { aliasOf } from './aliases.ts';
 import type { NetworkPlaces } from './places.ts';
 import { byName, byPriority, loadBalancersOf, referred } from './rows.ts';
 
-/** The routers of the Northbound. */
+/** Converts the Northbound's logical routers, with their ports, routes, policies and NAT rules, sorted by name. */
 export function readRouters(northbound: Tables, places: NetworkPlaces): readonly LogicalRouter[] {
   return byName(
     [...northbound.table('Logical_Router')].map(([id, row]): LogicalRouter => {
@@ -46,7 +46,7 @@ export function readRouters(northbound: Tables, places: NetworkPlaces): readonly
 
 function readPort([id, row]: readonly [string, Row], northbound: Tables, places: NetworkPlaces): RouterPort {
   const name = text(row['name']);
-  // With a group, ovn-northd ignores `gateway_chassis`.
+  // If a port has an HA chassis group, ovn-northd ignores its `gateway_chassis`.
   const [group] = referred(northbound, 'HA_Chassis_Group', row['ha_chassis_group']);
   const chassis =
     group === undefined

@@ -3,23 +3,26 @@ import type { Millis, Observed } from '../../../../../shared/model/observed.ts';
 import { Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { Monitors, TableRequests } from '../ovsdb/monitors.ts';
 
-const timeout = 10_000;
+const monitorTimeoutMs = 10_000;
 
-/** One copy of a database, from which its contents can be read. */
+/** One replica of a database, from which its contents can be read. */
 export interface ContentSource {
   readonly node: string;
   readonly answers: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** Null while it does not respond. */
+  /** The monitors of its connection, or null while it does not respond. */
   readonly monitors: Monitors | null;
-  /** 2: it leads, or is active. 1: its contents are as recent. 0: they may be out of date. */
+  /**
+   * How current its contents are. 2: it is the leader or the active server. 1: it is in sync with that server. 0: it
+   * may be stale.
+   */
   readonly rank: 0 | 1 | 2;
 }
 
 /**
- * Contents of one replicated database, followed on one node: the leader if possible, otherwise one that is connected to
- * a majority, otherwise any that responds. The last kind has no quorum and may be out of date, so `observed` then
- * reports no answer. The node only changes if necessary.
+ * Monitors the contents of one replicated database on a single node: the leader if possible, otherwise one that is
+ * connected to a majority, otherwise any that responds. The last kind has no quorum and may be stale, so `observed`
+ * then reports no response. The node only changes if necessary.
  */
 export class TablesWatch {
   #tables = new Tables();
@@ -38,12 +41,12 @@ export class TablesWatch {
     return this.#tables;
   }
 
-  /** The node that it is followed on. */
+  /** The node on which the database is monitored. */
   get node(): string | null {
     return this.#source?.node ?? null;
   }
 
-  /** The contents have arrived from the current node. */
+  /** Whether the contents have arrived from the current node. */
   get loaded(): boolean {
     return this.#loaded;
   }
@@ -58,18 +61,18 @@ export class TablesWatch {
     };
   }
 
-  /** Switches to another of these nodes if it is better. */
+  /** Moves the monitor to the best of these replicas if the current one is gone, or is stale while another is not. */
   choose(sources: readonly ContentSource[]): void {
     const serving = sources.filter((source) => source.monitors !== null);
     const [best] = serving.toSorted((a, b) => b.rank - a.rank);
     if (best === undefined) return;
     const current = this.#source;
-    const stays = current !== null && serving.includes(current) && current.monitors === this.#monitors;
-    if (stays && (current.rank > 0 || best.rank === 0)) return;
-    void this.#follow(best);
+    const isCurrentUsable = current !== null && serving.includes(current) && current.monitors === this.#monitors;
+    if (isCurrentUsable && (current.rank > 0 || best.rank === 0)) return;
+    void this.#monitor(best);
   }
 
-  async #follow(source: ContentSource): Promise<void> {
+  async #monitor(source: ContentSource): Promise<void> {
     const monitors = source.monitors;
     if (monitors === null) return;
     this.observed();
@@ -77,23 +80,23 @@ export class TablesWatch {
     this.#source = source;
     this.#monitors = monitors;
     this.#loaded = false;
-    const wanted = () => this.#monitors === monitors;
-    const changed = () => wanted() && this.onChange();
+    const isStillCurrent = () => this.#monitors === monitors;
+    const changed = () => isStillCurrent() && this.onChange();
     const ended = () => {
-      if (!wanted()) return;
+      if (!isStillCurrent()) return;
       this.#monitors = null;
       this.onChange();
     };
     try {
-      const tables = await monitors.follow(this.name, this.requests, changed, timeout, ended);
-      if (!wanted()) return;
+      const tables = await monitors.follow(this.name, this.requests, changed, monitorTimeoutMs, ended);
+      if (!isStillCurrent()) return;
       this.#tables = tables;
       this.#loaded = true;
       this.onChange();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // This is called again when the source changes, e.g. because its server has the database now.
-      if (wanted()) this.#monitors = null;
+      // `choose` retries when the source changes, e.g. because its server has meanwhile got the database.
+      if (isStillCurrent()) this.#monitors = null;
     }
   }
 }

@@ -1,14 +1,16 @@
 import type { TableRequests } from '../ovsdb/monitors.ts';
 
-/** A table with these columns. Those in `sets` can hold several elements. */
+/**
+ * Builds the monitor request of a table from space-separated column names. Those in `sets` can hold several elements.
+ */
 const table = (columns: string, sets = '') => {
   const many = sets.split(' ').filter((column) => column !== '');
   return { columns: [...columns.split(' '), ...many], sets: many };
 };
 
 /**
- * The followed tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs come with all columns, since OVN 23.03 has no
- * `peer` and `tier` in them.
+ * The monitored tables of OVN_Northbound (ovn-nb(5)). Ports and ACLs are requested with all columns, because naming
+ * `peer` or `tier` would fail on OVN 23.03, which lacks them.
  */
 export const northboundTables: TableRequests = {
   NB_Global: table('nb_cfg sb_cfg external_ids'),
@@ -32,7 +34,7 @@ export const northboundTables: TableRequests = {
   Load_Balancer_Group: table('name', 'load_balancer'),
 };
 
-/** The followed tables of OVN_Southbound (ovn-sb(5)). */
+/** The monitored tables of OVN_Southbound (ovn-sb(5)). */
 export const southboundTables: TableRequests = {
   SB_Global: table('nb_cfg options'),
   Chassis: table('name hostname other_config', 'encaps'),

@@ -5,27 +5,30 @@ import { aliasOf } from './aliases.ts';
 import type { NetworkPlaces } from './places.ts';
 import { referred } from './rows.ts';
 
-/** The outline of the logical network that is part of a lab's view, sorted by name. */
+/**
+ * Builds the summary of the logical network that is part of a lab's view: switches, routers, ports and chassis, each
+ * sorted by name.
+ */
 export function logicalOutline(northbound: Tables, places: NetworkPlaces): Omit<LogicalView, 'nb' | 'sb'> {
   const switches = [...northbound.table('Logical_Switch').values()];
   const routers = [...northbound.table('Logical_Router').values()];
   const ports = [
-    ...switches.flatMap((parent) => portsOf(parent, northbound, 'Logical_Switch_Port', places)),
-    ...routers.flatMap((parent) => portsOf(parent, northbound, 'Logical_Router_Port', places)),
+    ...switches.flatMap((parent) => listPorts(parent, northbound, 'Logical_Switch_Port', places)),
+    ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', places)),
   ];
   return {
-    switches: byName(switches.map((row) => ({ ...counted(row), ...aliasOf('Logical_Switch', row) }))),
-    routers: byName(routers.map((row) => ({ ...counted(row), ...aliasOf('Logical_Router', row) }))),
+    switches: byName(switches.map((row) => ({ ...summariseParent(row), ...aliasOf('Logical_Switch', row) }))),
+    routers: byName(routers.map((row) => ({ ...summariseParent(row), ...aliasOf('Logical_Router', row) }))),
     ports: byName(ports),
     chassis: byName(places.chassis),
   };
 }
 
-function counted(row: Row): { name: string; ports: number } {
+function summariseParent(row: Row): { name: string; ports: number } {
   return { name: text(row['name']), ports: references(row['ports']).length };
 }
 
-function portsOf(
+function listPorts(
   parent: Row,
   northbound: Tables,
   table: 'Logical_Switch_Port' | 'Logical_Router_Port',
@@ -36,19 +39,19 @@ function portsOf(
     const { place = null, up: isBoundUp = null } = places.binding(name) ?? {};
     const isSwitchPort = table === 'Logical_Switch_Port';
     const node = place?.node ?? null;
-    // Both databases go on saying `up` after a node has died.
+    // Both databases still report a port as `up` after its node has died, so the node's state takes precedence.
     const up = node !== null && place?.runs === false ? false : isSwitchPort ? flag(row['up']) : isBoundUp;
     const addresses = isSwitchPort ? strings(row['addresses']) : [text(row['mac']), ...strings(row['networks'])];
     const type = isSwitchPort ? text(row['type']) : '';
     const peer = type === 'router' ? stringMap(row['options']).get('router-port') : undefined;
     const dynamic = text(row['dynamic_addresses']);
-    const [asksFor, childOf] = [stringMap(row['options']).get('requested-chassis'), text(row['parent_name'])];
+    const [requestedChassis, childOf] = [stringMap(row['options']).get('requested-chassis'), text(row['parent_name'])];
     const interfaceVersion = stringMap(row['options']).get('iface-id-ver');
     const optional = {
       ...(isSwitchPort && aliasOf(table, row)),
       ...(dynamic !== '' && { dynamic }),
       ...(peer !== undefined && { peer }),
-      ...(asksFor !== undefined && { asksFor }),
+      ...(requestedChassis !== undefined && { asksFor: requestedChassis }),
       ...(interfaceVersion !== undefined && { interfaceVersion }),
       ...(childOf !== '' && { childOf }),
     };

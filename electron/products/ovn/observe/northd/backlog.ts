@@ -1,26 +1,33 @@
 import { integer, references, stringMap, text, type Tables } from '../../../../../shared/ovsdb/rows.ts';
 
-/** A change of the Northbound that the Southbound lacks. */
+/** A change of the Northbound that ovn-northd has not yet applied to the Southbound. */
 export interface Backlog {
-  /** Stays the same for as long as northd makes no progress. */
+  /** Identifies the change. It stays the same for as long as northd makes no progress. */
   readonly key: string;
-  /** E.g. `the switch ls1 is missing there`. */
+  /** A description for messages, e.g. `the switch ls1 is missing there`. */
   readonly words: string;
 }
 
-const globalOf = (tables: Tables, table: string, column: string) =>
+const readGlobalCounter = (tables: Tables, table: string, column: string) =>
   integer([...tables.table(table).values()][0]?.[column]);
 
-/** Compares what is followed of both databases anyway. Null if northd has passed on all of it. */
+/**
+ * Finds a change that northd has not applied, by comparing the tables of both databases that are monitored anyway.
+ * Returns null if there is none.
+ */
 export function backlogOf(northbound: Tables, southbound: Tables): Backlog | null {
-  const asked = globalOf(northbound, 'NB_Global', 'nb_cfg');
-  const done = globalOf(northbound, 'NB_Global', 'sb_cfg');
-  // The counter comes last: northd also raises it when its commit has failed, which would look like progress.
-  const behind = done < asked ? { key: `sb_cfg ${done}`, words: `sb_cfg stays at ${done}, behind nb_cfg` } : null;
-  return missingRow(northbound, southbound) ?? behind;
+  const requestedSeqno = readGlobalCounter(northbound, 'NB_Global', 'nb_cfg');
+  const appliedSeqno = readGlobalCounter(northbound, 'NB_Global', 'sb_cfg');
+  // Missing rows take precedence over the counter: northd also raises `sb_cfg` when its commit has failed, which would
+  // look like progress.
+  const behind =
+    appliedSeqno < requestedSeqno
+      ? { key: `sb_cfg ${appliedSeqno}`, words: `sb_cfg stays at ${appliedSeqno}, behind nb_cfg` }
+      : null;
+  return findMissingRow(northbound, southbound) ?? behind;
 }
 
-function missingRow(northbound: Tables, southbound: Tables): Backlog | null {
+function findMissingRow(northbound: Tables, southbound: Tables): Backlog | null {
   const switches = northbound.table('Logical_Switch');
   const datapaths = new Map(
     [...southbound.table('Datapath_Binding').values()].flatMap((row) => {
@@ -38,8 +45,8 @@ function missingRow(northbound: Tables, southbound: Tables): Backlog | null {
     for (const id of references(row['ports'])) {
       const port = northbound.table('Logical_Switch_Port').get(id);
       const name = text(port?.['name']);
-      // northd skips on purpose a port whose name is taken, and can skip one with a type or a parent that lacks its
-      // counterpart.
+      // northd deliberately skips a port whose name is taken, and may skip one with a type or a parent whose
+      // counterpart is missing. So only plain ports are checked.
       const isPlain = text(port?.['type']) === '' && text(port?.['parent_name']) === '' && !routerPorts.has(name);
       if (port !== undefined && isPlain && !bound.has(name))
         return { key: id, words: `the port ${name} is missing there` };
@@ -48,16 +55,19 @@ function missingRow(northbound: Tables, southbound: Tables): Backlog | null {
   return null;
 }
 
-/** By the name of each chassis that has not confirmed the last `nb_cfg`: the one that it has confirmed. */
+/**
+ * Finds the chassis that have not confirmed the latest `nb_cfg`. Returns the value that each has confirmed, by chassis
+ * name.
+ */
 export function laggingChassis(southbound: Tables): ReadonlyMap<string, number> {
-  const last = globalOf(southbound, 'SB_Global', 'nb_cfg');
+  const latestSeqno = readGlobalCounter(southbound, 'SB_Global', 'nb_cfg');
   return new Map(
     [...southbound.table('Chassis_Private').values()]
       .map((row) => [text(row['name']), integer(row['nb_cfg'])] as const)
-      .filter(([, confirmed]) => confirmed < last),
+      .filter(([, confirmed]) => confirmed < latestSeqno),
   );
 }
 
-/** The version that the active northd has announced to the chassis. Null if there is none. */
+/** Returns the version that the active northd has announced to the chassis, or null if there is none. */
 export const northdVersionOf = (southbound: Tables): string | null =>
   stringMap([...southbound.table('SB_Global').values()][0]?.['options']).get('northd_internal_version') ?? null;

@@ -10,27 +10,31 @@ import type { NorthdStatus } from './source.ts';
 
 const ids = ['nb', 'sb'] as const;
 
-/** The ovn-northd of a node that is running and connected to its networks. */
+/** The observed state of ovn-northd on a node that is running and connected to its networks. */
 export interface NorthdFacts extends TimedNode {
   readonly node: string;
-  /** Null before the first check. */
+  /** Its status, or the reason why it does not respond. Null before the initial poll. */
   readonly state: NorthdStatus | Silence | null;
-  /** See `DaemonLink.hasRun`. */
+  /** Whether it is known to have run on this node (see `DaemonLink.hasRun`). */
   readonly hasRun: boolean;
-  /** The recipe runs one on this node. */
+  /** Whether the recipe runs a northd on this node. */
   readonly isMeant: boolean;
-  /** The nodes whose servers its remotes lead to. Null while unknown. */
+  /** For each database, the nodes whose servers its remotes name. Null while that is unknown. */
   readonly reaches: Readonly<Record<'nb' | 'sb', readonly string[] | null>>;
 }
 
+/** Everything from which the health of ovn-northd in a lab is judged. */
 export interface NorthdPicture {
   readonly instances: readonly NorthdFacts[];
   readonly databases: Readonly<Record<'nb' | 'sb', DatabaseView>>;
-  /** Null if there is none, or the contents of a database are not known. */
+  /** A change that northd has not applied. Null if there is none, or the contents of a database are unknown. */
   readonly backlog: Backlog | null;
 }
 
-/** Why one ovn-northd does not work. */
+/**
+ * Why one ovn-northd does not work. `misdirected`: its remotes do not include the database's leader. `stuck`: it is
+ * active, but does not apply changes.
+ */
 export type NorthdFault =
   | { readonly is: Silence | 'paused' }
   | { readonly is: 'misdirected' | 'disconnected'; readonly from: 'nb' | 'sb' }
@@ -39,70 +43,79 @@ export type NorthdFault =
 export interface FaultyNorthd {
   readonly node: string;
   readonly fault: NorthdFault;
-  /** E.g. `is paused`. */
+  /** The fault as the predicate of a sentence, e.g. `is paused`. */
   readonly words: string;
 }
 
+/** The health of ovn-northd across a lab. `part` lists the nodes on which it works, for the lab's headline. */
 export interface NorthdJudgement {
   readonly part: NeededPart;
-  /** Losses after which no northd would find a database. */
+  /** The node losses after which no northd would reach a database. */
   readonly predictions: readonly Prediction[];
   readonly faulty: readonly FaultyNorthd[];
-  /** The standbys, if they have long waited for a lock that none of them gets. */
+  /** The nodes of the standbys, if none of them has got the Southbound lock for a long time. */
   readonly waiting: readonly string[];
 }
 
-/** Where ovn-northd works or would take over, and why it does not elsewhere. */
-export function judgeNorthd(picture: NorthdPicture, isDue: IsDue): NorthdJudgement {
-  const { instances, databases } = picture;
-  // While clients cannot use a database, neither can northd, and the reason is shown already.
+/**
+ * Determines on which nodes ovn-northd works or could take over, and why it does not on the others.
+ * @param isDue debounces a fault: it tells whether the fault has persisted long enough to be reported
+ */
+export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgement {
+  const { instances, databases } = inputs;
+  // While clients cannot use a database, neither can northd. That outage has its own warning, so connection faults are
+  // not reported.
   const canConnect = ids.every(
     (id) => quorumOf(databases[id]).state === 'quorum' && databases[id].outage === undefined,
   );
   const working: NorthdFacts[] = [];
   const faulty: FaultyNorthd[] = [];
-  let isOpen = false;
+  let isUndecided = false;
   let isSettled = canConnect;
   for (const one of instances) {
     const { node, state, isMeant, hasRun } = one;
-    const fault = state === null ? null : faultOf(one, state, picture, canConnect);
-    if (state === null) isOpen ||= isMeant;
+    const fault = state === null ? null : findFault(one, state, inputs, canConnect);
+    if (state === null) isUndecided ||= isMeant;
     else if (fault === null) working.push(one);
     else if (fault.is === 'stopped' && !isMeant) continue;
-    else if (isDue(`${node} ${keyOf(fault)}`, delayOf(fault, hasRun), [one], fault.is === 'stuck'))
-      faulty.push({ node, fault, words: wordsOf(fault, databases) });
+    else if (isDue(`${node} ${getDebounceKey(fault)}`, getDebounceKind(fault, hasRun), [one], fault.is === 'stuck'))
+      faulty.push({ node, fault, words: describeFault(fault, databases) });
     else {
       isSettled = false;
-      // It recovers from these by itself, e.g. after an election.
+      // northd recovers from these faults by itself, e.g. after an election, so it counts as working until they
+      // persist.
       if (hasRun && ['disconnected', 'silent', 'stuck'].includes(fault.is)) working.push(one);
-      else isOpen = true;
+      else isUndecided = true;
     }
   }
   const standbys = working.filter(({ state }) => typeof state === 'object' && state?.role === 'standby');
-  const hasNoActive = isSettled && !isOpen && standbys.length > 0 && standbys.length === working.length;
-  // An active one that is stuck keeps the lock.
+  const hasNoActive = isSettled && !isUndecided && standbys.length > 0 && standbys.length === working.length;
+  // An active northd that is stuck keeps the lock, so no standby can take over.
   const isBlocked =
     hasNoActive && (faulty.some(({ fault }) => fault.is === 'stuck') || isDue('lock', 'stalled', standbys));
   const nodes = isBlocked ? [] : working.map(({ node }) => node);
-  const why = sentenceOf(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
-  const meant = instances.filter(({ isMeant }) => isMeant).length;
+  const why = describeAllFaults(faulty) || (isBlocked ? 'no ovn-northd is active' : '');
+  const expectedCount = instances.filter(({ isMeant }) => isMeant).length;
   return {
     part: {
       name: 'northd',
       nodes,
       ...(why === '' ? {} : { why }),
-      ...(isOpen && nodes.length < Math.min(2, meant) ? { asking: true } : {}),
+      ...(isUndecided && nodes.length < Math.min(2, expectedCount) ? { asking: true } : {}),
     },
     predictions:
-      isOpen || nodes.length === 0
+      isUndecided || nodes.length === 0
         ? []
-        : [...(nodes.length < 2 ? [] : predictionsOf(working, databases)), ...lockRisks(picture, faulty)],
+        : [
+            ...(nodes.length < 2 ? [] : predictSingleRemoteFailures(working, databases)),
+            ...predictLockTakeovers(inputs, faulty),
+          ],
     faulty,
     waiting: isBlocked && faulty.every(({ fault }) => fault.is !== 'stuck') ? standbys.map(({ node }) => node) : [],
   };
 }
 
-function faultOf(
+function findFault(
   { reaches }: NorthdFacts,
   state: NorthdStatus | Silence,
   { databases, backlog }: NorthdPicture,
@@ -118,11 +131,14 @@ function faultOf(
   return state.role === 'active' && backlog !== null ? { is: 'stuck', backlog } : null;
 }
 
-/** A daemon that keeps ending is sometimes found stopped, too. */
-const keyOf = (fault: NorthdFault) =>
+/**
+ * Returns the key by which a fault is debounced. `failing` shares that of `stopped`, because a daemon that keeps
+ * crashing is sometimes found stopped.
+ */
+const getDebounceKey = (fault: NorthdFault) =>
   fault.is === 'stuck' ? fault.backlog.key : fault.is === 'failing' ? 'stopped' : fault.is;
 
-function delayOf({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
+function getDebounceKind({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
   if (is === 'paused' || is === 'frozen') return 'certain';
   if (is === 'stopped') return hasRun ? 'ended' : 'absent';
   if (is === 'misdirected') return 'ended';
@@ -130,7 +146,7 @@ function delayOf({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
   return is === 'failing' ? 'absent' : is === 'silent' ? 'busy' : 'slow';
 }
 
-function wordsOf(fault: NorthdFault, databases: NorthdPicture['databases']): string {
+function describeFault(fault: NorthdFault, databases: NorthdPicture['databases']): string {
   switch (fault.is) {
     case 'paused':
       return 'is paused';
@@ -148,15 +164,24 @@ function wordsOf(fault: NorthdFault, databases: NorthdPicture['databases']): str
   }
 }
 
-/** E.g. `ovn-northd on node-1 and node-2 is paused`. Empty without faults. */
-function sentenceOf(faulty: readonly FaultyNorthd[]): string {
+/**
+ * Describes all faults in one sentence, e.g. `ovn-northd on node-1 and node-2 is paused`. Returns an empty string if
+ * there are none.
+ */
+function describeAllFaults(faulty: readonly FaultyNorthd[]): string {
   const kinds = [...new Set(faulty.map(({ words }) => words))];
-  const nodesOf = (kind: string) => listed(faulty.filter(({ words }) => words === kind).map(({ node }) => node));
-  return kinds.map((kind) => `ovn-northd on ${nodesOf(kind)} ${kind}`).join('; ');
+  const formatNodes = (kind: string) => listed(faulty.filter(({ words }) => words === kind).map(({ node }) => node));
+  return kinds.map((kind) => `ovn-northd on ${formatNodes(kind)} ${kind}`).join('; ');
 }
 
-/** A northd that knows only one server is lost with it. */
-function predictionsOf(working: readonly NorthdFacts[], databases: NorthdPicture['databases']): readonly Prediction[] {
+/**
+ * Predicts the losses of a voter after which no northd works, because the remaining ones only know the server on that
+ * node.
+ */
+function predictSingleRemoteFailures(
+  working: readonly NorthdFacts[],
+  databases: NorthdPicture['databases'],
+): readonly Prediction[] {
   if (!hasVotes(databases.nb)) return [];
   return quorumOf(databases.nb).voting.flatMap((lost) => {
     const knowsOther = ({ node, reaches }: NorthdFacts) =>
@@ -166,10 +191,13 @@ function predictionsOf(working: readonly NorthdFacts[], databases: NorthdPicture
 }
 
 /**
- * A standby without the Northbound still asks for the lock. That is given out anew after the loss of its holder, or of
- * the Southbound's leader.
+ * Predicts the losses after which a standby that cannot reach the Northbound could become active. Such a standby still
+ * requests the Southbound lock, which is granted anew after the loss of its holder or of the Southbound's leader.
  */
-function lockRisks({ instances, databases }: NorthdPicture, faulty: readonly FaultyNorthd[]): readonly Prediction[] {
+function predictLockTakeovers(
+  { instances, databases }: NorthdPicture,
+  faulty: readonly FaultyNorthd[],
+): readonly Prediction[] {
   const inRole = (role: NorthdStatus['role']) =>
     instances.flatMap(({ node, state }) =>
       typeof state === 'object' && state?.role === role && state.connected.sb ? node : [],

@@ -2,26 +2,26 @@ import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { DaemonLink, type Daemon, type Silence } from '../daemons/daemon-link.ts';
 
-/** What a running ovn-northd says about itself. */
+/** The status that a running ovn-northd reports. */
 export interface NorthdStatus {
-  /** `active`: it holds the lock in its Southbound. */
+  /** `active` means that it holds the lock in its Southbound. */
   readonly role: 'active' | 'standby' | 'paused';
   readonly connected: Readonly<Record<'nb' | 'sb', boolean>>;
-  /** From its command line. Empty if it has none there. */
+  /** The remotes of each database on its command line. Empty if none are given there. */
   readonly remotes: Readonly<Record<'nb' | 'sb', readonly string[]>>;
 }
 
 /**
- * Milliseconds between two checks: while it works or has long been absent, while it runs and does not work, and while a
- * node is starting.
+ * The interval between two polls: while northd is connected to both databases, while it is not (doubled if it is
+ * stopped), and while a node is starting.
  */
-const pace = { calm: 3000, fault: 1000, starting: 250 };
-/** A node counts as starting for this many checks. */
+const pollIntervalMs = { healthy: 3000, fault: 1000, starting: 250 };
+/** A node counts as starting during this many initial polls. */
 const startingChecks = 40;
 
-/** The ovn-northd of one node. */
+/** Polls the status of the ovn-northd of one node. */
 export class NorthdSource extends PolledSource {
-  /** Null before the first check. */
+  /** Its status, or the reason why it does not respond. Null before the initial poll. */
   state: NorthdStatus | Silence | null = null;
   readonly #link: DaemonLink;
   #checks = 0;
@@ -35,22 +35,22 @@ export class NorthdSource extends PolledSource {
     void this.poll();
   }
 
-  /** See `DaemonLink.hasRun`. */
+  /** Whether northd is known to have run on this node (see `DaemonLink.hasRun`). */
   get hasRun(): boolean {
     return this.#link.hasRun;
   }
 
-  /** See `DaemonLink.version`. */
+  /** The version of northd, or null unless it is connected. */
   get version(): string | null {
     return this.#link.version;
   }
 
-  /** Whether it has a process. */
+  /** Whether northd has a process on this node. */
   get runs(): boolean {
     return this.open && this.state !== null && this.state !== 'stopped' && this.state !== 'failing';
   }
 
-  /** Checks now, because something has happened that can change its role. */
+  /** Polls at once, because something has happened that can change northd's role. */
   news(): void {
     void this.poll();
   }
@@ -61,8 +61,8 @@ export class NorthdSource extends PolledSource {
   }
 
   protected async ask(): Promise<void> {
-    const answers = await this.#link.ask('status', 'nb-connection-status', 'sb-connection-status');
-    this.state = typeof answers === 'string' ? answers : readStatus(answers, this.#link.words);
+    const responses = await this.#link.ask('status', 'nb-connection-status', 'sb-connection-status');
+    this.state = typeof responses === 'string' ? responses : readStatus(responses, this.#link.words);
     this.#checks += 1;
   }
 
@@ -72,23 +72,27 @@ export class NorthdSource extends PolledSource {
 
   protected pause(): number {
     const { state } = this;
-    if (typeof state === 'object' && state?.connected.nb === true && state.connected.sb) return pace.calm;
-    if (this.#checks < startingChecks) return pace.starting;
-    return state === 'stopped' ? 2 * pace.fault : pace.fault;
+    if (typeof state === 'object' && state?.connected.nb === true && state.connected.sb) return pollIntervalMs.healthy;
+    if (this.#checks < startingChecks) return pollIntervalMs.starting;
+    return state === 'stopped' ? 2 * pollIntervalMs.fault : pollIntervalMs.fault;
   }
 }
 
-/** @param answers e.g. `Status: standby`, `connected`, `not connected` */
-export function readStatus([status = '', nb, sb]: readonly string[], words: readonly string[]): NorthdStatus {
-  const remotesOf = (option: string) => {
-    const given = words.flatMap((word, at) =>
-      word === option ? (words[at + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],
+/**
+ * Parses northd's responses to `status`, `nb-connection-status` and `sb-connection-status`, e.g. `Status: standby`,
+ * `connected`, `not connected`.
+ * @param argv its command line
+ */
+export function readStatus([status = '', nb, sb]: readonly string[], argv: readonly string[]): NorthdStatus {
+  const parseRemotes = (option: string) => {
+    const given = argv.flatMap((word, at) =>
+      word === option ? (argv[at + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],
     );
     return (given.at(-1) ?? '').split(/[, ]+/).filter((remote) => remote !== '' && !remote.startsWith('cid:'));
   };
   return {
     role: status.endsWith('active') ? 'active' : status.endsWith('paused') ? 'paused' : 'standby',
     connected: { nb: nb === 'connected', sb: sb === 'connected' },
-    remotes: { nb: remotesOf('--ovnnb-db'), sb: remotesOf('--ovnsb-db') },
+    remotes: { nb: parseRemotes('--ovnnb-db'), sb: parseRemotes('--ovnsb-db') },
   };
 }

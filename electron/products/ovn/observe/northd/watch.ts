@@ -18,29 +18,35 @@ import { northdDaemon, northdWarnings } from './warnings.ts';
 import { FailedCommits } from './failed-commits.ts';
 
 export interface NorthdResult {
-  /** The Northbound has its `parts`. */
+  /** The lab's databases, with northd added to the Northbound's `parts`, i.e. to what it needs in order to work. */
   readonly databases: readonly DatabaseView[];
   readonly warnings: readonly Warning[];
 }
 
-/** What is needed to tell where a remote leads. */
+/** What is needed to resolve an OVSDB remote to a node of the lab. */
 interface RemoteFacts {
   /** The node of the client. */
   readonly node: string;
   readonly database: OvnDatabase;
   readonly nodeAt: (address: string) => string | null;
-  /** An address that no node has can lead to the servers, e.g. a virtual one. */
+  /** Whether an address that belongs to no node, e.g. a virtual IP address, can lead to the servers. */
   readonly hasSharedAddress: boolean;
 }
 
-/** Those of the other database and of Raft. Any further port can be a listener that the user has added. */
+/**
+ * The ports that certainly do not serve a database's clients: those of the other database and of Raft. Any other port
+ * may be a listener that the user has added.
+ */
 const wrongPorts: Readonly<Record<string, readonly string[]>> = {
   nb: ['6642', '6643', '6644'],
   sb: ['6641', '6643', '6644'],
 };
-const plainPath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
+const normalisePath = (path: string) => path.replace(/^\/var\/run\//, '/run/').replaceAll('//', '/');
 
-/** The ovn-northd of all nodes: only it passes changes from the Northbound to the Southbound. */
+/**
+ * Observes ovn-northd on all nodes. Only northd applies changes of the Northbound to the Southbound, so without it
+ * clients' writes have no effect.
+ */
 export class NorthdWatch implements Part {
   readonly #sources: NodeSources<NorthdSource>;
   readonly #delays: FaultDelays;
@@ -63,7 +69,7 @@ export class NorthdWatch implements Part {
     return this.#delays.waiting;
   }
 
-  /** Whether it has a process on this node. */
+  /** Whether northd has a process on this node. */
   runs(node: string): boolean {
     return this.#sources.of(node)?.runs === true;
   }
@@ -72,7 +78,10 @@ export class NorthdWatch implements Part {
     return this.#sources.of(node)?.version ?? null;
   }
 
-  /** @param contents `revision` changes with the databases */
+  /**
+   * Judges the health of northd. Returns its warnings, and the databases with its effect on fault tolerance added.
+   * @param contents the change that northd has not applied, if any, and a `revision` that changes with the databases
+   */
   look(
     databases: readonly DatabaseView[],
     contents: { readonly backlog: Backlog | null; readonly revision: unknown },
@@ -80,22 +89,24 @@ export class NorthdWatch implements Part {
   ): NorthdResult {
     const [nb, sb] = ['nb', 'sb'].map((id) => databases.find((one) => one.id === id));
     if (nb === undefined || sb === undefined) return { databases, warnings: [] };
-    this.#followLeaders(nb, sb);
-    const instances = this.#instances(nb);
+    this.#pollOnLeaderChange(nb, sb);
+    const instances = this.#collectInstances(nb);
     const active = instances.find(({ state }) => typeof state === 'object' && state?.role === 'active')?.node;
-    const logged = (patterns: readonly RegExp[]) =>
+    const findInActiveLog = (patterns: readonly RegExp[]) =>
       active === undefined ? null : find(active, this.ovn.northd.log, patterns);
-    const failing = this.#commits.look(this.lab.now(), contents.revision, logged);
-    // While commits fail, what is missing changes with every write, and none of that is progress.
+    const failing = this.#commits.look(this.lab.now(), contents.revision, findInActiveLog);
+    // While commits fail, the missing row changes with every write, which is not progress. So the backlog gets the
+    // constant key of the failure.
     const backlog = failing === null ? contents.backlog : { ...(contents.backlog ?? failing), key: failing.key };
-    const picture = { instances, databases: { nb, sb }, backlog };
-    const judged = this.#delays.round((isDue) => judgeNorthd(picture, isDue));
-    // Without a server that takes writes it is not known where it should run.
+    const inputs = { instances, databases: { nb, sb }, backlog };
+    const judged = this.#delays.round((isDue) => judgeNorthd(inputs, isDue));
+    // Without a server that accepts writes, it is unknown where northd should run.
     if (!instances.some(({ isMeant }) => isMeant)) return { databases, warnings: [] };
     const { part, predictions } = judged;
     this.#hasWorked ||= instances.some(({ hasRun }) => hasRun);
     const { northd: setup } = this.ovn;
-    // Whoever promotes another copy starts it there, so it adds nothing to what the loss of that node means.
+    // In active-backup labs, whoever promotes another replica also starts northd there. So northd does not make the
+    // loss of the active node any worse.
     const followsPromotion = setup.startedBy !== 'runit' && part.nodes.includes(quorumOf(nb).leader ?? '');
     const withPart: DatabaseView = {
       ...nb,
@@ -103,14 +114,17 @@ export class NorthdWatch implements Part {
       ...(predictions.length === 0 ? {} : { predictions: [...(nb.predictions ?? []), ...predictions] }),
     };
     const { clients } = this.ovn;
-    const rightSetting = (id: 'nb' | 'sb') =>
-      clients?.usesOvnNb === true ? allRemotes(this.lab, clients, picture.databases[id]) : null;
-    const isNew = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
+    const getCorrectRemotes = (id: 'nb' | 'sb') =>
+      clients?.usesOvnNb === true ? allRemotes(this.lab, clients, inputs.databases[id]) : null;
+    const hasNeverRun = ({ node }: Warning) => this.#sources.of(node ?? '')?.hasRun === false;
     return {
       databases: databases.map((one) => (one === nb ? withPart : one)),
-      warnings: northdWarnings(judged, { lab: this.lab.request.name, setup, find, rightSetting }).map((warning) =>
-        isNew(warning) ? { ...warning, unfinished: true } : warning,
-      ),
+      warnings: northdWarnings(judged, {
+        lab: this.lab.request.name,
+        setup,
+        find,
+        rightSetting: getCorrectRemotes,
+      }).map((warning) => (hasNeverRun(warning) ? { ...warning, unfinished: true } : warning)),
     };
   }
 
@@ -118,48 +132,66 @@ export class NorthdWatch implements Part {
     this.#delays.close();
   }
 
-  #followLeaders(...databases: readonly DatabaseView[]): void {
+  #pollOnLeaderChange(...databases: readonly DatabaseView[]): void {
     const leaders = databases.map((one) => quorumOf(one).leader).join();
     if (leaders !== this.#leaders) for (const source of this.#sources.all) source.news();
     this.#leaders = leaders;
   }
 
-  #instances(nb: DatabaseView): readonly NorthdFacts[] {
+  #collectInstances(nb: DatabaseView): readonly NorthdFacts[] {
     const { nodes } = this.lab;
     const { leader, members } = quorumOf(nb);
     const isEverywhere = this.ovn.northd.startedBy === 'runit';
-    return nodes.all.flatMap((found): readonly NorthdFacts[] => {
-      const { node, since, timeoutFactor = 1 } = found;
+    return nodes.all.flatMap((foundNode): readonly NorthdFacts[] => {
+      const { node, since, timeoutFactor = 1 } = foundNode;
       const source = this.#sources.of(node);
-      if (source === undefined || found.state !== 'running' || this.#isCut(found)) return [];
+      if (source === undefined || foundNode.state !== 'running' || this.#isCut(foundNode)) return [];
       const { state, hasRun } = source;
-      const reach = (id: 'nb' | 'sb') => {
+      const resolveServers = (id: 'nb' | 'sb') => {
         const database = this.ovn.databases.find((one) => one.id === id);
         if (database === undefined || state === null || typeof state === 'string') return null;
         const hasSharedAddress = this.ovn.clients === undefined;
         return serversAt(state.remotes[id], { node, database, nodeAt: (host) => nodes.at(host), hasSharedAddress });
       };
-      const isMeant = isEverywhere ? members.includes(node) : node === leader;
-      return [{ node, since, timeoutFactor, state, hasRun, isMeant, reaches: { nb: reach('nb'), sb: reach('sb') } }];
+      const isExpected = isEverywhere ? members.includes(node) : node === leader;
+      return [
+        {
+          node,
+          since,
+          timeoutFactor,
+          state,
+          hasRun,
+          isMeant: isExpected,
+          reaches: { nb: resolveServers('nb'), sb: resolveServers('sb') },
+        },
+      ];
     });
   }
 
-  /** It does not need the network of the tunnels. */
+  /** Whether a node is disconnected from the management network. northd does not need the underlay network. */
   #isCut(node: FoundNode): boolean {
     return detachedAddresses(node).includes(addressOn(node, 'mgmt') ?? '');
   }
 }
 
-/** The nodes whose server of a database these remotes lead to. Null if that cannot be told, e.g. for a host name. */
+/**
+ * Resolves OVSDB remotes to the nodes whose server of a database they lead to. Returns null if that cannot be
+ * determined, e.g. for a host name.
+ */
 export function serversAt(remotes: readonly string[], facts: RemoteFacts): readonly string[] | null {
-  const each = remotes.map((remote) => serverAt(remote, facts));
-  return each.length === 0 || each.includes(null) ? null : each.flatMap((nodes) => nodes ?? []);
+  const nodesByRemote = remotes.map((remote) => resolveRemote(remote, facts));
+  return nodesByRemote.length === 0 || nodesByRemote.includes(null)
+    ? null
+    : nodesByRemote.flatMap((nodes) => nodes ?? []);
 }
 
-function serverAt(remote: string, { node, database, nodeAt, hasSharedAddress }: RemoteFacts): readonly string[] | null {
+function resolveRemote(
+  remote: string,
+  { node, database, nodeAt, hasSharedAddress }: RemoteFacts,
+): readonly string[] | null {
   const [protocol, host = '', port = ''] = remote.split(':');
   if (protocol === 'unix')
-    return host.startsWith('/') ? (plainPath(host) === plainPath(database.socket) ? [node] : []) : null;
+    return host.startsWith('/') ? (normalisePath(host) === normalisePath(database.socket) ? [node] : []) : null;
   if (!isIPv4(host)) return null;
   if (wrongPorts[database.id]?.includes(port) === true) return [];
   const server = host.startsWith('127.') ? node : nodeAt(host);

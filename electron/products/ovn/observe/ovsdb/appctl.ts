@@ -1,29 +1,32 @@
 import type { OvnDatabase } from './database-server.ts';
 
 /**
- * A command for a database server as a user types it in the node, e.g. `ovn-appctl -t /var/run/ovn/ovnnb_db.ctl
- * cluster/kick OVN_Northbound 44a2`.
+ * Formats a command for a database server as a user would type it in the node, e.g. `ovn-appctl -t
+ * /var/run/ovn/ovnnb_db.ctl cluster/kick OVN_Northbound 44a2`.
  */
-export function appctl(database: OvnDatabase, verb: string, ...rest: readonly string[]): string {
-  return [control(database), verb, database.name, ...rest].join(' ');
+export function appctl(database: OvnDatabase, verb: string, ...args: readonly string[]): string {
+  return [control(database), verb, database.name, ...args].join(' ');
 }
 
-/** The command that restarts a database server: it exits, and its supervisor starts it again. */
+/** Formats the command that restarts a database server: the server exits, and its supervisor starts it again. */
 export function restart(database: OvnDatabase): string {
   return `${control(database)} exit`;
 }
 
-/** The command that shows what a backup replicates. */
+/** Formats the command that shows what a backup replicates. */
 export function syncStatus(database: OvnDatabase): string {
   return `${control(database)} ovsdb-server/sync-status`;
 }
 
-/** The start of every command for a database server. */
+/** Formats the start of every `ovn-appctl` command for a database server. */
 export function control({ appctl: program = 'ovn-appctl', ctl }: OvnDatabase): string {
   return `${program} -t ${ctl}`;
 }
 
-/** `ovn-nbctl` or `ovn-sbctl` on the server's own socket, which works while clients cannot connect. */
+/**
+ * Formats an `ovn-nbctl` or `ovn-sbctl` command that uses the server's Unix socket, which works even while clients
+ * cannot connect over the network.
+ */
 export function localCtl({ id, appctl: program = 'ovn-appctl', socket }: OvnDatabase): string {
   return `${program.replace(/appctl$/, `${id}ctl`)} --db=unix:${socket} --no-leader-only`;
 }

@@ -7,32 +7,32 @@ import { nodeTimers } from '../../../../lib/node-timers.ts';
 import { Monitors } from './monitors.ts';
 import { OvsdbConnection, type Probe } from './ovsdb-connection.ts';
 
-/** Where to find one database of OVN in a node. */
+/** Where the observer finds one of OVN's databases in a node. */
 export interface OvnDatabase extends DatabaseInfo {
   readonly id: 'cluster' | 'nb' | 'sb';
-  /** Of the schema, e.g. `OVN_Northbound`. */
+  /** The name of the schema, e.g. `OVN_Northbound`. */
   readonly name: string;
-  /** Path of the ovsdb-server's socket. */
+  /** The path of the ovsdb-server's socket. */
   readonly socket: string;
-  /** Path of its unixctl socket. */
+  /** The path of its unixctl (control) socket. */
   readonly ctl: string;
   /**
-   * Path of the database file. It shows whether a server was stopped or never existed. Absent if this is known in
-   * another way.
+   * The path of the database file, which shows whether a server was stopped or never existed. Omitted if that is known
+   * in another way.
    */
   readonly file?: string;
   /**
-   * Path of a file that exists until the server is started for the first time. Until then the database file is that of
-   * a future member.
+   * The path of a file that exists until the server is started for the first time. Until then, the database file
+   * belongs to a future member.
    */
   readonly unstarted?: string;
-  /** A path on the disk of the database file, if `file` is absent. */
+  /** A path on the same file system as the database file, for checking free space if `file` is omitted. */
   readonly disk?: string;
   /** The runit service of a server in a cluster, and the product's command that starts it. */
   readonly service?: { readonly name: string; readonly start: string };
-  /** Path of its log. */
+  /** The path of the server's log. */
   readonly log?: string;
-  /** Name of the `ovn-appctl` command in the node, if it is different. */
+  /** The name of the `ovn-appctl` command in the node, if it differs. */
   readonly appctl?: string;
 }
 
@@ -41,38 +41,42 @@ export interface ServerOptions {
   readonly node: string;
   readonly database: OvnDatabase;
   readonly now: () => Millis;
-  /** The command that {@link question} sends, for messages, e.g. `cluster/status`. */
+  /** The name of the command that {@link poll} sends, for messages, e.g. `cluster/status`. */
   readonly asks: string;
-  /** Milliseconds between two questions, until {@link DatabaseServer.setPace}. */
+  /** The interval between two polls, until {@link DatabaseServer.setPollInterval} changes it. */
   readonly pace: number;
-  /** A new session begins, perhaps with a new process: earlier answers are out of date. */
+  /** Called when a new session begins, perhaps with a new process. Earlier responses are stale from then on. */
   readonly onSession: () => void;
   /**
-   * The first requests of a session.
-   * @throws LabError if there is no answer: then the session is closed, and another one opened
+   * Sends the first requests of a session.
+   * @throws LabError if there is no response. The session is then closed, and another one opened
    */
   readonly begin: (monitors: Monitors) => Promise<void>;
-  /** `begin` has succeeded. */
+  /** Called when `begin` has succeeded. */
   readonly onBegun: () => void;
-  /** Sends a question to the unixctl socket. Never rejects. */
+  /** Sends the status request to the unixctl socket. Never rejects. */
   readonly question: (session: JsonRpcSession) => Promise<void>;
-  /** `responds` or `absent` changed. */
+  /** Called when `responds` or `absent` has changed. */
   readonly onChange: () => void;
 }
 
 /**
- * At worst a server hangs right after an answer. It is then counted for another `idle + limit` = 1.8 s, which leaves
- * 0.2 s of the 2 s within which a verdict must change. Answers on the unixctl socket count too: the leader of a Raft
- * database is asked so often that it never gets an `echo`.
+ * The inactivity probe for a database server. At worst a server hangs right after a response. It then counts as alive
+ * for another `idleMs + timeoutMs` = 1.8 s, which leaves 0.2 s of the 2 s within which the headline must change.
+ * Responses on the unixctl socket count too: the leader of a Raft database is polled so often that it never gets an
+ * `echo`.
  */
 export const probe: Probe = { idle: 1000, limit: 800 };
 
-/** Milliseconds. The first answer may have to wait until the server has created its socket (see OvsdbConnection). */
+/**
+ * The timeout of a session's first requests, which may have to wait until the server has created its socket (see
+ * `OvsdbConnection`).
+ */
 export const firstAnswer = 10_000;
 
 /**
- * The ovsdb-server of one database on one node. Checks on its own socket whether it responds, and asks a question on
- * its unixctl socket at a regular pace and after each change.
+ * The observer's connections to the ovsdb-server of one database on one node. It checks on the database socket whether
+ * the server responds, and polls its status on the unixctl socket, at regular intervals and on demand.
  */
 export class DatabaseServer {
   readonly #connection: OvsdbConnection;
@@ -80,16 +84,16 @@ export class DatabaseServer {
   #controlSession: JsonRpcSession | null = null;
   #monitors: Monitors | null = null;
   #hasBegun = false;
-  #asking: Promise<void> | null = null;
-  #askingAgain: Promise<void> | null = null;
-  #pace: number;
-  #askedAt = 0;
+  #pollInFlight: Promise<void> | null = null;
+  #queuedPoll: Promise<void> | null = null;
+  #pollIntervalMs: number;
+  #polledAt = 0;
   #stopTimer: () => void = () => {};
   #closed = false;
 
   constructor(private readonly options: ServerOptions) {
     const { sockets, node, database, now } = options;
-    this.#pace = options.pace;
+    this.#pollIntervalMs = options.pace;
     this.#connection = new OvsdbConnection({
       sockets,
       socket: database.socket,
@@ -105,17 +109,17 @@ export class DatabaseServer {
     return this.#connection.answers;
   }
 
-  /** The first answer is still missing, and nothing has failed. */
+  /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
     return this.#connection.asking || (this.#connection.answers && !this.#hasBegun);
   }
 
-  /** It has stopped responding, or its first response is overdue. */
+  /** Whether the server has stopped responding, or its first response is overdue. */
   get silent(): boolean {
     return this.#connection.silent;
   }
 
-  /** The node reports that no process listens on the socket. */
+  /** Whether the node reports that no process listens on the socket. */
   get absent(): boolean {
     return this.#connection.absent && !this.#closed;
   }
@@ -124,49 +128,49 @@ export class DatabaseServer {
     return this.#connection.lastAnswerAt;
   }
 
-  /** Of the current session; null until it has begun. */
+  /** The monitors of the current session, or null until it has begun. */
   get monitors(): Monitors | null {
     return this.#monitors;
   }
 
-  /** @param pace milliseconds between two questions */
-  setPace(pace: number): void {
-    if (pace === this.#pace) return;
-    this.#pace = pace;
-    this.askWithin(pace);
+  /** Sets the interval between two polls. */
+  setPace(intervalMs: number): void {
+    if (intervalMs === this.#pollIntervalMs) return;
+    this.#pollIntervalMs = intervalMs;
+    this.askWithin(intervalMs);
   }
 
-  /** Asks now, unless an answer is already awaited. Resolves after the answer or its time limit; never rejects. */
+  /** Polls at once, unless a poll is in flight. Resolves after the response or its timeout, and never rejects. */
   ask(): Promise<void> {
     const session = this.#controlSession;
-    // A new session asks by itself. A question that waits for a session would prevent that.
+    // A new session polls by itself. A poll that waited for a session would count as in flight, and prevent that.
     if (session === null || session.closed || this.#closed) return Promise.resolve();
-    this.#asking ??= this.#askOnce(session).finally(() => {
-      this.#asking = null;
-      this.askWithin(this.#pace);
+    this.#pollInFlight ??= this.#pollOnce(session).finally(() => {
+      this.#pollInFlight = null;
+      this.askWithin(this.#pollIntervalMs);
     });
-    return this.#asking;
+    return this.#pollInFlight;
   }
 
   /**
-   * Asks now, or once more after an answer that is already awaited, because that answer may be older than the latest
+   * Polls at once, or once more after the poll that is in flight, because that one's response may predate the latest
    * change.
    */
   askAgain(): Promise<void> {
-    if (this.#asking === null) return this.ask();
-    this.#askingAgain ??= this.#asking.then(() => {
-      this.#askingAgain = null;
+    if (this.#pollInFlight === null) return this.ask();
+    this.#queuedPoll ??= this.#pollInFlight.then(() => {
+      this.#queuedPoll = null;
       return this.ask();
     });
-    return this.#askingAgain;
+    return this.#queuedPoll;
   }
 
-  /** Asks this many milliseconds after the last question, or earlier if the pace says so. */
+  /** Schedules the next poll for `ms` after the last one, or earlier if the regular interval is shorter. */
   askWithin(ms: number): void {
-    if (this.#closed || this.#asking !== null) return;
+    if (this.#closed || this.#pollInFlight !== null) return;
     this.#stopTimer();
-    const wait = Math.max(10, this.#askedAt + Math.min(ms, this.#pace) - this.options.now());
-    this.#stopTimer = nodeTimers.after(wait, () => void this.ask());
+    const delayMs = Math.max(10, this.#polledAt + Math.min(ms, this.#pollIntervalMs) - this.options.now());
+    this.#stopTimer = nodeTimers.after(delayMs, () => void this.ask());
   }
 
   close(): void {
@@ -192,7 +196,7 @@ export class DatabaseServer {
       onBegun();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // The connection opens the next session.
+      // After this, the connection opens the next session.
       session.close();
     }
   }
@@ -215,8 +219,8 @@ export class DatabaseServer {
     });
   }
 
-  async #askOnce(session: JsonRpcSession): Promise<void> {
-    this.#askedAt = this.options.now();
+  async #pollOnce(session: JsonRpcSession): Promise<void> {
+    this.#polledAt = this.options.now();
     await this.options.question(session);
   }
 }

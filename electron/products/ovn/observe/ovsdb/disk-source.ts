@@ -2,12 +2,15 @@ import { freeBytes } from '../../../../engines/nodes/free-space.ts';
 import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 
-/** Milliseconds between two checks. */
-const pace = 10_000;
+/** The interval between two polls. */
+const pollIntervalMs = 10_000;
 
-/** Whether there is room for the files of a node's databases. Each can be a link to another file system. */
+/**
+ * Polls whether there is free space for the files of a node's databases. Each file is checked separately, because it
+ * can be a link to another file system.
+ */
 export class DiskSource extends PolledSource {
-  #full: readonly string[] = [];
+  #fullFiles: readonly string[] = [];
 
   constructor(
     private readonly options: SourceOptions,
@@ -17,21 +20,21 @@ export class DiskSource extends PolledSource {
     void this.poll();
   }
 
-  /** Whether no block is free, so that the file can only fill its last one. */
+  /** Whether the file's file system has no free block, so that the file can only fill up its last one. */
   isFull(file: string): boolean {
-    return this.open && this.#full.includes(file);
+    return this.open && this.#fullFiles.includes(file);
   }
 
   protected async ask(): Promise<void> {
     const free = await Promise.all(this.files.map((file) => freeBytes(this.options.sockets, file)));
-    this.#full = this.files.filter((_, at) => free[at] === 0);
+    this.#fullFiles = this.files.filter((_, index) => free[index] === 0);
   }
 
   protected asked(): void {
-    if (this.isNews(this.#full)) this.options.onChange();
+    if (this.isNews(this.#fullFiles)) this.options.onChange();
   }
 
   protected pause(): number {
-    return pace;
+    return pollIntervalMs;
   }
 }

@@ -1,11 +1,11 @@
 import { Tables } from '../../../../../shared/ovsdb/rows.ts';
 import type { Json, JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 
-/** Which part of a table to follow. */
+/** Which rows and columns of an OVSDB table to monitor. */
 export interface TableRequest {
-  /** All columns if absent. The server refuses a list with a column that its schema does not have. */
+  /** The columns, by default all. The server refuses a list with a column that its schema does not have. */
   readonly columns?: readonly string[];
-  /** Conditions as in RFC 7047, e.g. `[['type', '==', 'geneve']]`; all rows if absent. */
+  /** Conditions as in RFC 7047, e.g. `[['type', '==', 'geneve']]`. By default, all rows are monitored. */
   readonly where?: readonly (readonly [string, string, string])[];
   /** Which of the columns may hold more than one element. */
   readonly sets?: readonly string[];
@@ -14,8 +14,8 @@ export interface TableRequest {
 export type TableRequests = Readonly<Record<string, TableRequest>>;
 
 /**
- * The monitors of one session, one per database. Only one instance may exist per session, because it takes all
- * notifications.
+ * Manages the OVSDB monitors (`monitor_cond`) of one JSON-RPC session, one per database. Only one instance may exist
+ * per session, because it consumes all notifications.
  */
 export class Monitors {
   readonly #listeners = new Map<string, { readonly update: (updates: Json) => void; readonly end: () => void }>();
@@ -33,18 +33,17 @@ export class Monitors {
   }
 
   /**
-   * Follows tables until the session ends, or until `cancel`. Resolves to their contents, which are kept up to date.
+   * Monitors tables until the session ends, or until `cancel`. Resolves to their contents, which are kept up to date.
    * `onChange` is called after each update, possibly before the code that awaits this promise continues.
-   * @param timeout milliseconds
-   * @param onEnd the server has ended the monitor, because the database was converted or removed (ovsdb-server(7),
-   *   4.1.7)
+   * @param onEnd called if the server cancels the monitor, because the database was converted or removed
+   *   (ovsdb-server(7), 4.1.7)
    * @throws LabError 'source/silent' | 'source/unreadable'
    */
   async follow(
     database: string,
     requests: TableRequests,
     onChange: (tables: Tables) => void,
-    timeout: number,
+    timeoutMs: number,
     onEnd: () => void = () => {},
   ): Promise<Tables> {
     const id = ['quorate', database];
@@ -56,20 +55,21 @@ export class Monitors {
         [{ ...(columns === undefined ? {} : { columns }), ...(where === undefined ? {} : { where }) }],
       ]),
     );
-    // An update may arrive together with the contents that it changes.
-    const early: Json[] = [];
+    // An update may arrive together with the initial contents that it changes, so updates are queued until those are
+    // applied.
+    const queuedUpdates: Json[] = [];
     let loaded = false;
     const update = (updates: Json) => {
       if (!loaded) {
-        early.push(updates);
+        queuedUpdates.push(updates);
         return;
       }
       tables.apply(updates);
       onChange(tables);
     };
     this.#listeners.set(JSON.stringify(id), { update, end: onEnd });
-    tables.apply(await this.session.call('monitor_cond', [database, id, wire], timeout));
-    for (const updates of early) tables.apply(updates);
+    tables.apply(await this.session.call('monitor_cond', [database, id, wire], timeoutMs));
+    for (const updates of queuedUpdates) tables.apply(updates);
     loaded = true;
     return tables;
   }
@@ -77,7 +77,7 @@ export class Monitors {
   cancel(database: string): void {
     const id = ['quorate', database];
     if (!this.#listeners.delete(JSON.stringify(id)) || this.session.closed) return;
-    // Nobody needs the answer: later updates have no listener any more.
+    // The response can be ignored, because later updates have no listener.
     this.session.call('monitor_cancel', [id], 5000).catch(() => undefined);
   }
 }

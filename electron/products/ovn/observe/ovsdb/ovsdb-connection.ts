@@ -3,36 +3,39 @@ import { JsonRpcSession } from '../../../../../shared/ovsdb/session.ts';
 import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { nodeTimers } from '../../../../lib/node-timers.ts';
 
-/** How to notice a process that keeps its socket open but hangs. In milliseconds. */
+/** An inactivity probe, which detects a process that keeps its socket open but hangs. */
 export interface Probe {
-  /** Time without data after which an `echo` request is sent. */
+  /** The time without data after which an `echo` request is sent. */
   readonly idle: number;
-  /** Time that the process has to answer it. */
+  /** The time within which the process must respond to the `echo`. */
   readonly limit: number;
 }
 
 export interface ConnectionOptions {
   readonly sockets: NodeSockets;
-  /** Path of a unix socket in the node. */
+  /** The path of a Unix socket in the node. */
   readonly socket: string;
-  /** For messages, e.g. `OVN_Northbound on node-1`. */
+  /** The connection's name in messages, e.g. `OVN_Northbound on node-1`. */
   readonly name: string;
   readonly now: () => Millis;
-  /** Null: never sends an `echo`. */
+  /** The inactivity probe, or null to never send an `echo`. */
   readonly probe: Probe | null;
-  /** A new session. The socket may not exist yet: then everything written now is sent as soon as it does. */
+  /**
+   * Called with each new session. The socket may not exist yet: everything written until then is sent as soon as it
+   * does.
+   */
   readonly onSession: (session: JsonRpcSession) => void;
-  /** Data arrived. */
+  /** Called when data has arrived. */
   readonly onData?: () => void;
-  /** `answers`, `asking` or `absent` changed. */
+  /** Called when `answers`, `asking` or `absent` has changed. */
   readonly onChange: () => void;
 }
 
-/** Milliseconds between two attempts to connect. */
-const backoff = { first: 250, most: 4000 };
+/** The first and the longest delay between two attempts to connect. */
+const backoffMs = { first: 250, most: 4000 };
 
-/** Milliseconds after which a process that listens, and has never sent anything, counts as one that hangs. */
-const firstData = 3000;
+/** The time after which a process that listens, but has never sent anything, counts as hung. */
+const firstDataTimeoutMs = 3000;
 
 /**
  * A connection to an OVSDB or unixctl socket of a node, opened again whenever it breaks. It needs neither a published
@@ -46,7 +49,7 @@ export class OvsdbConnection {
   #isOverdue = false;
   #lastAnswerAt: Millis | null = null;
   #echoSentAt: Millis | null = null;
-  #pause = backoff.first;
+  #reconnectDelayMs = backoffMs.first;
   #closed = false;
   #stopTimer: () => void = () => {};
 
@@ -54,32 +57,32 @@ export class OvsdbConnection {
     this.#open();
   }
 
-  /** The process has sent something, and has answered every `echo` in time since then. */
+  /** Whether the process has sent something, and has responded to every `echo` in time since then. */
   get answers(): boolean {
     return this.#answers;
   }
 
-  /** No process listens on the socket. False while unknown. */
+  /** Whether no process listens on the socket. False while that is unknown. */
   get absent(): boolean {
     return this.#absent;
   }
 
-  /** Nothing has been received yet, and nothing has failed. */
+  /** Whether nothing has been received yet, and nothing has failed. */
   get asking(): boolean {
     return !this.#closed && this.#lastAnswerAt === null && !this.#absent && !this.#failed && !this.#isOverdue;
   }
 
-  /** The process has stopped responding, or its first response is overdue. */
+  /** Whether the process has stopped responding, or its first response is overdue. */
   get silent(): boolean {
     return !this.#answers && (this.#isOverdue || this.#lastAnswerAt !== null);
   }
 
-  /** When data was last received; kept after the connection broke. */
+  /** When data was last received. The value is kept after the connection breaks. */
   get lastAnswerAt(): Millis | null {
     return this.#lastAnswerAt;
   }
 
-  /** The same process has answered on another socket, so it needs no `echo` for now. */
+  /** Notes that the same process has responded on another socket, which postpones the next `echo`. */
   processAnswered(): void {
     if (this.#answers) this.#received();
   }
@@ -114,12 +117,12 @@ export class OvsdbConnection {
   #expectData(): void {
     const { probe, sockets, onChange } = this.options;
     if (probe === null || !this.asking) return;
-    const giveUp = () => {
+    const markOverdue = () => {
       this.#isOverdue = true;
       onChange();
     };
-    // Data that waits in the input of this process is read before the second timer, and ends it.
-    this.#after(firstData * sockets.timeoutFactor, () => this.#after(0, giveUp));
+    // The second timer lets this process first read any data that waits in its input. Such data cancels that timer.
+    this.#after(firstDataTimeoutMs * sockets.timeoutFactor, () => this.#after(0, markOverdue));
   }
 
   #onText(text: string, listener: (text: string) => void): void {
@@ -127,45 +130,47 @@ export class OvsdbConnection {
     this.#received();
     this.#answers = true;
     this.#absent = false;
-    this.#pause = backoff.first;
-    if (isFirst) this.#probe();
+    this.#reconnectDelayMs = backoffMs.first;
+    if (isFirst) this.#scheduleProbe();
     this.options.onData?.();
     listener(text);
     if (isFirst) this.options.onChange();
   }
 
   #received(): void {
-    const isAnswer = this.#echoSentAt !== null;
+    const isEchoResponse = this.#echoSentAt !== null;
     this.#lastAnswerAt = this.options.now();
     this.#echoSentAt = null;
-    if (isAnswer) this.#probe();
+    if (isEchoResponse) this.#scheduleProbe();
   }
 
-  /** Waits until the next `echo` is due, or until its answer is overdue. */
-  #probe(): void {
+  /** Sets a timer for when the next `echo` is due, or its response is overdue. */
+  #scheduleProbe(): void {
     const { probe, now, sockets } = this.options;
     if (probe === null || this.#closed) return;
-    const limit = probe.limit * sockets.timeoutFactor;
-    const due = this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idle : this.#echoSentAt + limit;
-    this.#after(Math.max(1, due - now()), () => {
-      // If this process was busy itself, the answer may be waiting in its input, which is read before the next timer.
-      if (this.#echoSentAt !== null && now() - this.#echoSentAt >= limit) this.#after(0, () => this.#giveUp());
+    const timeoutMs = probe.limit * sockets.timeoutFactor;
+    const dueAt = this.#echoSentAt === null ? (this.#lastAnswerAt ?? now()) + probe.idle : this.#echoSentAt + timeoutMs;
+    this.#after(Math.max(1, dueAt - now()), () => {
+      // If this process was itself busy, the response may be waiting in its input, which is read before the next timer
+      // fires.
+      if (this.#echoSentAt !== null && now() - this.#echoSentAt >= timeoutMs)
+        this.#after(0, () => this.#onProbeTimeout());
       else {
         if (this.#echoSentAt === null && now() - (this.#lastAnswerAt ?? now()) >= probe.idle) {
           this.#echoSentAt = now();
           this.#session?.call('echo', [], 600_000).catch(() => undefined);
         }
-        this.#probe();
+        this.#scheduleProbe();
       }
     });
   }
 
-  #giveUp(): void {
+  #onProbeTimeout(): void {
     if (this.#echoSentAt === null) {
-      this.#probe();
+      this.#scheduleProbe();
       return;
     }
-    // The request stays open: if the process continues, it answers, and counts again.
+    // The request stays open: if the process resumes, it responds and counts as alive again.
     this.#answers = false;
     this.options.onChange();
   }
@@ -181,8 +186,8 @@ export class OvsdbConnection {
     this.#failed = true;
     this.#answers = false;
     this.#echoSentAt = null;
-    this.#after(this.#pause, () => this.#open());
-    this.#pause = Math.min(this.#pause * 2, backoff.most);
+    this.#after(this.#reconnectDelayMs, () => this.#open());
+    this.#reconnectDelayMs = Math.min(this.#reconnectDelayMs * 2, backoffMs.most);
     this.options.onChange();
   }
 }

@@ -6,12 +6,12 @@ import { ovsLogAt } from '../../logs.ts';
 import type { OvnDatabase } from './database-server.ts';
 import { readLoggedError, type LoggedError } from './server-log.ts';
 
-/** Milliseconds until the files are read again. */
-const pace = 2000;
+/** The minimum interval between two reads of the files. */
+const minReadIntervalMs = 2000;
 
 /**
- * The files of a database server. They show whether a server that does not respond has a database, and why it cannot
- * use it.
+ * Reads the database file and the log of an ovsdb-server. They show whether a server that does not respond has a
+ * database, and why it cannot use it.
  */
 export class ServerFiles {
   #hasDatabase: boolean | null = null;
@@ -28,17 +28,17 @@ export class ServerFiles {
     private readonly onChange: () => void,
   ) {}
 
-  /** There is a database file, and a server has used it; null while unknown. */
+  /** Whether there is a database file that a server has used. Null while that is unknown. */
   get hasDatabase(): boolean | null {
     return this.#hasDatabase;
   }
 
-  /** Its server was never started on this node; false while unknown. */
+  /** Whether the server was never started on this node. False while that is unknown. */
   get isUnstarted(): boolean {
     return this.#isUnstarted;
   }
 
-  /** The last error in the log; null if there is none. */
+  /** The last error in the log, or null if there is none. */
   get error(): LoggedError | null {
     return this.#error;
   }
@@ -47,29 +47,29 @@ export class ServerFiles {
     return this.#reading;
   }
 
-  /** The files were read, or there is nothing to read. */
+  /** Whether the files have been read, or there is nothing to read. */
   get settled(): boolean {
     return this.#readAt !== null || (this.database.file === undefined && this.database.log === undefined);
   }
 
-  /** Reads the files, unless this was done a moment ago. */
+  /** Starts reading the files, unless that was done a moment ago. */
   look(): void {
-    if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < pace) return;
+    if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < minReadIntervalMs) return;
     this.#reading = true;
     void this.#read();
   }
 
   async #read(): Promise<void> {
     const { file, log, unstarted } = this.database;
-    const [lines, contents, mark] = await Promise.all([
+    const [lines, contents, unstartedMarker] = await Promise.all([
       log === undefined ? null : lastLines(this.sockets, this.node, ovsLogAt(log)),
       ...[file, unstarted].map((path) => (path === undefined ? null : readEnd(this.sockets, path))),
     ]);
     this.#reading = false;
     this.#readAt = this.now();
     const before = JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error]);
-    this.#hasDatabase = file === undefined ? null : contents !== null && mark === null;
-    this.#isUnstarted = mark !== null;
+    this.#hasDatabase = file === undefined ? null : contents !== null && unstartedMarker === null;
+    this.#isUnstarted = unstartedMarker !== null;
     this.#error = lines == null ? null : readLoggedError(lines);
     if (before !== JSON.stringify([this.#hasDatabase, this.#isUnstarted, this.#error])) this.onChange();
   }

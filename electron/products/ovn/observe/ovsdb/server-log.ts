@@ -2,14 +2,14 @@ import type { LogLine } from '../../../../../shared/model/logs.ts';
 import type { Quote } from '../../../../../shared/model/quote.ts';
 import { quoteOf } from '../../../../core/recipes/causes.ts';
 
-/** Why an ovsdb-server does not work, as its log file says. */
+/** An error in the log of an ovsdb-server that explains why it does not work. */
 export interface LoggedError {
   /**
-   * `write`: an entry could not be written. `sync`: it could not be synced. `open`: the database could not be opened,
-   * so the server does not start.
+   * The operation that failed. `write`: an entry could not be written. `sync`: it could not be synced. `open`: the
+   * database could not be opened, so the server does not start.
    */
   readonly of: 'write' | 'sync' | 'open';
-  /** E.g. `No space left on device`. */
+  /** The reason that the server gives, e.g. `No space left on device`. */
   readonly reason: string;
   readonly quote: Quote;
 }
@@ -25,17 +25,17 @@ const errors = [
 ] as const;
 
 /**
- * The last error of the process that wrote the end of this log, e.g.
+ * Finds the last error of the process that wrote the end of this log, e.g.
  * `2026-01-31T21:39:56.083Z|00021|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on device)`.
- * Null if there is none.
+ * Returns null if there is none.
  */
 export function readLoggedError(log: readonly LogLine[]): LoggedError | null {
   const isStart = ({ text }: LogLine) => text.includes('|vlog|INFO|opened log file ');
-  // A process that has just started has not written anything yet, and is about to fail for the same reason as the one
-  // before.
+  // Skip a process that has only just started and logged nothing else: it is about to fail for the same reason as its
+  // predecessor.
   const written = log.slice(0, log.findLastIndex((line) => !isStart(line)) + 1);
   for (const line of written.slice(written.findLastIndex(isStart) + 1).toReversed()) {
-    // A compaction writes everything to a new file.
+    // A compaction writes everything to a new file, which clears earlier errors.
     if (line.text.includes('|ovsdb_server|INFO|compacting ')) return null;
     for (const { of, line: pattern } of errors) {
       const reason = pattern.exec(line.text)?.[1];

@@ -7,24 +7,27 @@ import type { TableRequests } from './monitors.ts';
  * 3).
  */
 export interface ServerRow {
-  /** `clustered`, `relay`, `standalone`. */
+  /** The service model: `clustered`, `relay` or `standalone`. */
   readonly model: string;
   readonly connected: boolean;
   readonly leads: boolean;
-  /** Short ids, e.g. `da88`; null while there is none. */
+  /** The short ids of the cluster and of the server, e.g. `da88`. Each is null while there is none. */
   readonly clusterId: string | null;
   readonly serverId: string | null;
-  /** Last applied entry of the log; null for a database without one. */
+  /** The index of the last applied entry of the Raft log, or null for a database without one. */
   readonly index: number | null;
 }
 
-/** The monitor of `_Server` for one database. It leaves out the column `schema`, which has 16 kB for each row. */
+/**
+ * Builds the request that monitors one database's row in `_Server`. It leaves out the column `schema`, which has 16 kB
+ * for each row.
+ */
 export function serverRowRequest(name: string): TableRequests {
   const columns = ['name', 'model', 'connected', 'leader', 'cid', 'sid', 'index'];
   return { Database: { columns, where: [['name', '==', name]] } };
 }
 
-/** The row of the requested database; null while the server does not have this database. */
+/** Returns the row of the monitored database, or null while the server does not have this database. */
 export function readServerRow(tables: Tables): ServerRow | null {
   const [row] = tables.table('Database').values();
   return row === undefined ? null : readRow(row);
@@ -43,7 +46,7 @@ function readRow(row: Row): ServerRow {
   };
 }
 
-/** Whether anything else than the index has changed, which increases with each write. */
+/** Whether anything has changed other than the index, which increases with each write. */
 export function changedRole(before: ServerRow | null, after: ServerRow | null): boolean {
   if (before === null || after === null) return before !== after;
   return (

@@ -1,54 +1,57 @@
 import { LabError } from '../../../../../shared/errors.ts';
 
-/** The output of `ovn-appctl -t … cluster/status DATABASE`. Missing fields are null. */
+/**
+ * The parsed output of `ovn-appctl -t … cluster/status DATABASE`, in which a Raft server reports its state. Missing
+ * fields are null.
+ */
 export interface ClusterStatus {
-  /** Short id, as printed on the first line, e.g. `a8c0`. */
+  /** The server's short id, as printed on the first line, e.g. `a8c0`. */
   readonly serverId: string;
   readonly clusterId: string | null;
-  /** E.g. `tcp:172.28.31.12:6643`. */
+  /** The server's Raft address, e.g. `tcp:172.28.31.12:6643`. */
   readonly address: string | null;
   /**
-   * E.g. `cluster member`, `joining cluster`, `disconnected from the cluster (election timeout)`, or `failed` if it
-   * could not write.
+   * The server's status, e.g. `cluster member`, `joining cluster`, `disconnected from the cluster (election timeout)`,
+   * or `failed` if it could not write.
    */
   readonly status: string | null;
-  /** `leader`, `follower`, `candidate`. */
+  /** The Raft role: `leader`, `follower` or `candidate`. */
   readonly role: string | null;
   readonly term: number | null;
-  /** Short id, `self` or `unknown`, as printed. */
+  /** The leader as printed: a short id, `self` or `unknown`. */
   readonly leader: string | null;
   readonly vote: string | null;
-  /** Milliseconds. */
+  /** The election timer in milliseconds. */
   readonly electionTimer: number | null;
-  /** Milliseconds since it won its election; null if it does not lead. */
+  /** The milliseconds since the server won its election, or null if it is not the leader. */
   readonly ledFor: number | null;
-  /** As printed: `[2, 1403]`. The second number is one past the last entry. */
+  /** The range of the log as printed, e.g. `[2, 1403]`. The second number is one past the last entry. */
   readonly log: string | null;
-  /** Index of the last entry of its log. */
+  /** The index of the last entry of its log. */
   readonly lastIndex: number | null;
   readonly notCommitted: number | null;
   /**
-   * Tokens: `->03a5` is outgoing, `<-03a5` is incoming. Broken ones are in parentheses. `->0000` is a server that is
-   * not identified yet.
+   * One token per connection: `->03a5` is outgoing, `<-03a5` is incoming. Broken ones are in parentheses. `->0000` is a
+   * server that is not identified yet.
    */
   readonly connections: readonly string[];
   readonly servers: readonly ListedServer[];
 }
 
-/** A line of the list of servers. */
+/** One line of the list of servers in `cluster/status`. */
 export interface ListedServer {
   readonly id: string;
   readonly address: string;
-  /** Index of the last entry that the server is known to have; only printed by a leader. */
+  /** The index of the last entry that the server is known to have. Only a leader prints it. */
   readonly matchIndex: number | null;
   /**
-   * Milliseconds since its last message. Only meaningful on a leader, because followers do not send messages to each
-   * other.
+   * The milliseconds since the server's last message. Only meaningful on a leader, because followers do not send
+   * messages to each other.
    */
   readonly lastMessage: number | null;
 }
 
-/** Whether two differ in nothing but their times. */
+/** Whether two statuses differ in nothing but their elapsed times. */
 export const isSameStatus = (a: ClusterStatus, b: ClusterStatus): boolean => withoutTimes(a) === withoutTimes(b);
 
 const withoutTimes = (status: ClusterStatus): string =>
@@ -57,7 +60,7 @@ const withoutTimes = (status: ClusterStatus): string =>
 const serverLine = /^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)(.*)/;
 
 /**
- * Reads the output of `cluster/status`. Its lines differ between releases and roles (a leader of OVS 3.5 has no
+ * Parses the output of `cluster/status`. Its lines differ between releases and roles (a leader of OVS 3.5 has no
  * `Last Election started`), so only the first line and `Role:` are required.
  * @throws LabError 'source/unreadable' if one of these is missing
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/raft.c raft_unixctl_status
@@ -75,8 +78,8 @@ export function readClusterStatus(text: string): ClusterStatus {
       detail: text.slice(0, 4000),
     });
   const field = (name: string) => fields.get(name) ?? null;
-  const count = (name: string) => number(fields.get(name));
-  const end = number(/, (\d+)\]$/.exec(fields.get('Log') ?? '')?.[1]);
+  const count = (name: string) => parseInteger(fields.get(name));
+  const end = parseInteger(/, (\d+)\]$/.exec(fields.get('Log') ?? '')?.[1]);
   return {
     serverId,
     clusterId: field('Cluster ID')?.split(' ')[0] ?? null,
@@ -99,15 +102,15 @@ export function readClusterStatus(text: string): ClusterStatus {
         {
           id,
           address,
-          matchIndex: number(/ match_index=(\d+)/.exec(rest)?.[1]),
-          lastMessage: number(/ last msg (\d+) ms ago/.exec(rest)?.[1]),
+          matchIndex: parseInteger(/ match_index=(\d+)/.exec(rest)?.[1]),
+          lastMessage: parseInteger(/ last msg (\d+) ms ago/.exec(rest)?.[1]),
         },
       ];
     }),
   };
 }
 
-function number(text: string | undefined): number | null {
+function parseInteger(text: string | undefined): number | null {
   const value = Number.parseInt(text ?? '', 10);
   return Number.isNaN(value) ? null : value;
 }

@@ -14,40 +14,41 @@ export interface SourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 
 }
 
 /**
- * `row`: the server pushed another role, or started or stopped responding. `status`: `cluster/status` has another role.
- * `same`: only its times differ. `facts`: anything else.
+ * What has changed about a server. `row`: it pushed another role, or started or stopped responding. `status`:
+ * `cluster/status` shows another role, term or leader. `same`: only the elapsed times in the status differ. `facts`:
+ * anything else.
  */
 export type SourceChange = 'row' | 'status' | 'facts' | 'same';
 
-const statusTimeout = 2000;
-/** Milliseconds after which a status is out of date. */
-const statusLife = 15_000;
+const statusTimeoutMs = 2000;
+/** The age at which a status is stale. */
+const maxStatusAgeMs = 15_000;
 /**
- * Milliseconds for which a change of role waits for `cluster/status`, which adds term and vote, before it is reported
- * without.
+ * How long a change of role waits for `cluster/status`, which adds term and vote, before it is reported without them.
  */
-const roleDelay = 150;
-/** Milliseconds: new entries in the log cause at most one question in this time. */
-const entryPace = 250;
+const roleChangeDelayMs = 150;
+/** New entries in the log cause at most one poll in this interval. */
+const newEntryPollIntervalMs = 250;
 
 /**
- * One database on one node. The server pushes its `_Server` row. `cluster/status` adds more, and is read over the
- * unixctl socket after each change of role and at a regular pace.
+ * Observes one Raft server, i.e. one clustered database on one node. The server pushes its `_Server` row.
+ * `cluster/status` adds details, and is polled over the unixctl socket at regular intervals and after each change of
+ * role.
  */
 export class DatabaseSource {
   readonly #server: DatabaseServer;
   readonly files: ServerFiles;
   #tables: Tables | null = null;
   #row: ServerRow | null = null;
-  /** The row belongs to the current session. After a restart a server may have another role. */
+  /** Whether the row belongs to the current session. After a restart, a server may have another role. */
   #isCurrent = false;
-  /** Until when the row of an earlier session was true. */
-  #lastHeard: Millis | null = null;
+  /** The last time at which the row of an earlier session was known to be true. */
+  #lastHeardAt: Millis | null = null;
   #status: ClusterStatus | null = null;
-  /** Null while there is no status in this session. */
+  /** When the status was read, or null while there is none in this session. */
   #statusAt: Millis | null = null;
-  #left = false;
-  /** A changed row that waits for the status that belongs to it. */
+  #hasLeftCluster = false;
+  /** A changed row that is held back until the matching status has been read. */
   #pending: { row: ServerRow | null } | null = null;
 
   constructor(private readonly options: SourceOptions) {
@@ -56,12 +57,12 @@ export class DatabaseSource {
       asks: 'cluster/status',
       pace: 3000,
       onSession: () => this.#sessionChanged(),
-      begin: (monitors) => this.#followRow(monitors),
+      begin: (monitors) => this.#monitorRow(monitors),
       onBegun: () => {
         this.files.look();
         this.#rowChanged(this.#readRow());
       },
-      question: (session) => this.#askStatus(session),
+      question: (session) => this.#pollStatus(session),
       onChange: () => {
         if (this.#server.absent) this.files.look();
         options.onChange('row');
@@ -76,81 +77,86 @@ export class DatabaseSource {
   }
 
   get answers(): boolean {
-    return this.#server.responds && this.#isCurrent && (this.#row !== null || this.#left);
+    return this.#server.responds && this.#isCurrent && (this.#row !== null || this.#hasLeftCluster);
   }
 
-  /** The first answer is still missing, and nothing has failed. */
+  /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
     return this.#server.asking;
   }
 
-  /** No server listens on this node, and its files were read, which show what that means. */
+  /** Whether no server listens on this node, and its files, which show the reason, have been read. */
   get absent(): boolean {
     return this.#server.absent && this.files.settled;
   }
 
-  /** Null until the server has sent the row of its database. */
+  /** When the server last responded. Null until it has sent the row of its database. */
   get lastAnswerAt(): Millis | null {
-    if (this.#row === null && !this.#left) return null;
-    return this.#isCurrent ? this.#server.lastAnswerAt : this.#lastHeard;
+    if (this.#row === null && !this.#hasLeftCluster) return null;
+    return this.#isCurrent ? this.#server.lastAnswerAt : this.#lastHeardAt;
   }
 
-  /** Kept after the session ended, as the last known value. */
+  /** The server's `_Server` row. After the session has ended, this is the last known value. */
   get row(): ServerRow | null {
     return this.#row;
   }
 
-  /** Null if the server responds but this status is out of date. */
+  /** The last `cluster/status`. Null if there is none, or if the server responds but the status is stale. */
   get status(): ClusterStatus | null {
-    const old = this.answers && this.options.now() - (this.#statusAt ?? 0) > statusLife;
-    return old ? null : this.#status;
+    const isStale = this.answers && this.options.now() - (this.#statusAt ?? 0) > maxStatusAgeMs;
+    return isStale ? null : this.#status;
   }
 
-  /** When the status was read; null while there is none in this session. */
+  /** When the status was read, or null while there is none in this session. */
   get statusAt(): Millis | null {
     return this.#statusAt;
   }
 
-  /** Short id, e.g. `da88`. */
+  /** The server's short id, e.g. `da88`. */
   get serverId(): string | null {
     return this.status?.serverId ?? this.#row?.serverId ?? null;
   }
 
-  /** The server reports that it is not a member of any cluster (`unknown cluster`). */
+  /** Whether the server reports that it is not a member of any cluster (`unknown cluster`). */
   get left(): boolean {
-    return this.#left;
+    return this.#hasLeftCluster;
   }
 
-  /** Everything that can be known now has been read. */
+  /** Whether everything that can be known at present has been read. */
   get settled(): boolean {
     if (!this.answers) return this.absent || this.lastAnswerAt !== null || this.#server.silent;
-    return this.#row?.model !== 'clustered' || this.#statusAt !== null || this.#left;
+    return this.#row?.model !== 'clustered' || this.#statusAt !== null || this.#hasLeftCluster;
   }
 
-  /** 2: leads. 1: connected to a majority. 0: only reads. */
+  /**
+   * How current the server's contents are. 2: it is the leader. 1: it is connected to a majority. 0: it may be stale.
+   */
   get rank(): 0 | 1 | 2 {
     if (this.#row?.leads === true) return 2;
     return this.#row?.connected === true ? 1 : 0;
   }
 
-  /** See {@link Watch} in `observe-ovn.ts`. */
+  /**
+   * Whether this server shows that its node responds. The observer in `observe-ovn.ts` combines this for all servers of
+   * a node.
+   */
   get nodeResponds(): boolean {
     return this.answers;
   }
 
-  /** For more monitors in the same session; null while there is none. */
+  /** The monitors of the current session, for monitoring further tables. Null while there is no session. */
   get monitors(): Monitors | null {
     return this.answers && this.#row !== null ? this.#server.monitors : null;
   }
 
-  /** @param pace milliseconds between two questions for `cluster/status` */
-  setPace(pace: number): void {
-    this.#server.setPace(pace);
+  /** Sets the interval between two polls of `cluster/status`. */
+  setPace(intervalMs: number): void {
+    this.#server.setPace(intervalMs);
   }
 
   /**
-   * Reads `cluster/status`, once more if an answer is already awaited. Resolves after the answer or its time limit;
-   * never rejects.
+   * Polls `cluster/status`, after any poll that is in flight. Resolves after the response or its timeout, and never
+   * rejects.
    */
   ask(): Promise<void> {
     return this.#server.askAgain();
@@ -161,13 +167,13 @@ export class DatabaseSource {
   }
 
   #sessionChanged(): void {
-    this.#lastHeard = this.lastAnswerAt;
+    this.#lastHeardAt = this.lastAnswerAt;
     this.#isCurrent = false;
     this.#statusAt = null;
     this.#pending = null;
   }
 
-  async #followRow(monitors: Monitors): Promise<void> {
+  async #monitorRow(monitors: Monitors): Promise<void> {
     const request = serverRowRequest(this.options.database.name);
     this.#tables = await monitors.follow('_Server', request, () => this.#rowChanged(this.#readRow()), firstAnswer);
   }
@@ -177,7 +183,7 @@ export class DatabaseSource {
   }
 
   #rowChanged(row: ServerRow | null): void {
-    if (row !== null && row.model !== 'clustered') this.#left = false;
+    if (row !== null && row.model !== 'clustered') this.#hasLeftCluster = false;
     if (this.#pending !== null) {
       this.#pending.row = row;
       return;
@@ -186,7 +192,7 @@ export class DatabaseSource {
       this.#row = row;
       this.options.onChange('facts');
       // A new entry may have changed the list of servers or the election timer.
-      this.#server.askWithin(entryPace);
+      this.#server.askWithin(newEntryPollIntervalMs);
       return;
     }
     const pending = (this.#pending = { row });
@@ -198,36 +204,39 @@ export class DatabaseSource {
       this.#pending = null;
       this.options.onChange('row');
     };
-    const stop = nodeTimers.after(roleDelay, report);
+    const stop = nodeTimers.after(roleChangeDelayMs, report);
     void this.#server.askAgain().then(report);
   }
 
-  async #askStatus(session: JsonRpcSession): Promise<void> {
+  async #pollStatus(session: JsonRpcSession): Promise<void> {
     const row = this.#pending === null ? this.#row : this.#pending.row;
     // A server that has left its cluster closes the database, so it has no row.
     const hasNoRow = this.#tables !== null && this.#readRow() === null;
     if (!hasNoRow && row?.model !== 'clustered') return;
     try {
-      const answer = await session.call(
+      const response = await session.call(
         'cluster/status',
         [this.options.database.name],
-        (this.#statusAt === null ? firstAnswer : statusTimeout) * this.options.sockets.timeoutFactor,
+        (this.#statusAt === null ? firstAnswer : statusTimeoutMs) * this.options.sockets.timeoutFactor,
       );
       const before = this.#status;
       const wasCurrent = this.#statusAt !== null && this.status !== null;
-      this.#status = readClusterStatus(typeof answer === 'string' ? answer : '');
+      this.#status = readClusterStatus(typeof response === 'string' ? response : '');
       this.#statusAt = this.options.now();
-      this.#left = false;
+      this.#hasLeftCluster = false;
       const { term, role, leader } = this.#status;
-      // The row that belongs to this status arrives in a moment, over the other socket.
+      // If the row and the status disagree about leadership, report nothing yet: the matching row arrives in a moment,
+      // over the other socket.
       if (row?.leads !== (this.#status.role === 'leader')) return;
-      const moved = term !== before?.term || role !== before.role || leader !== before.leader;
-      this.options.onChange(moved ? 'status' : wasCurrent && isSameStatus(before, this.#status) ? 'same' : 'facts');
+      const hasRoleChanged = term !== before?.term || role !== before.role || leader !== before.leader;
+      this.options.onChange(
+        hasRoleChanged ? 'status' : wasCurrent && isSameStatus(before, this.#status) ? 'same' : 'facts',
+      );
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       // oxlint-disable-next-line quorate/own-words -- the words of ovsdb-server
       if (error.code !== 'source/unreadable' || !error.message.includes('unknown cluster')) return;
-      this.#left = true;
+      this.#hasLeftCluster = true;
       this.#status = null;
       this.options.onChange('status');
     }

@@ -15,26 +15,32 @@ import { impairmentOf, rewrite } from './impairment.ts';
 import { LeaderView, type FollowerProblem } from './leader-view.ts';
 import { replicaOf } from './replica.ts';
 
-/** Facts from other sources that a watch needs. */
+/** The facts that the observer of a Raft database needs from other sources. */
 export interface Surroundings {
   nodeAt(address: string): string | null;
   nodeAnswers(node: string): boolean;
   memberRole(node: string): string | null;
-  /** The product's list of members says that this node has servers of the Northbound and the Southbound. */
+  /** Whether the product's list of members says that this node has servers of the Northbound and the Southbound. */
   isCentral?(node: string): boolean;
   isDiskFull(node: string, database: OvnDatabase): boolean;
-  /** The node itself reports that it is in no cluster. */
+  /** Whether the node itself reports that it is in no cluster. */
   isUnjoined?(node: string): boolean;
-  /** See `KnownLinks.slowest`. */
+  /** The milliseconds that slow links add to a round trip (see `KnownLinks.slowest`). */
   linkDelay?(): number;
 }
 
-/** Milliseconds between two questions to each server. The leader is asked more often, see `leader-view.ts`. */
-const pace = { calm: 3000, electing: 150, stalled: 1000 };
-/** Milliseconds after which an election without result is followed at a slower pace. */
-const hurryFor = 30_000;
+/**
+ * The interval between two polls of each server: with a stable leader, during an election, and once an election has
+ * stalled. The leader is polled more often, see `leader-view.ts`.
+ */
+const pollIntervalMs = { stable: 3000, electing: 150, stalled: 1000 };
+/** The time after which an election without a result counts as stalled, and is polled less often. */
+const fastPollingDurationMs = 30_000;
 
-/** One database over all nodes. */
+/**
+ * Observes one clustered (Raft) OVSDB database across all nodes, and builds its `DatabaseView` from what each server
+ * and the leader report.
+ */
 export class DatabaseWatch {
   readonly #sources: NodeSources<DatabaseSource>;
   readonly #leaderless = new Leaderless();
@@ -42,7 +48,7 @@ export class DatabaseWatch {
   /** The server that describes itself as the leader, can write and is not cut off. */
   #leader: DatabaseSource | null = null;
   #electingSince: Millis | null = null;
-  #stopHurry: () => void = () => {};
+  #cancelSlowdown: () => void = () => {};
   #view: DatabaseView | null = null;
 
   constructor(
@@ -52,7 +58,7 @@ export class DatabaseWatch {
       readonly now: () => Millis;
       readonly surroundings: Surroundings;
       readonly onChange: () => void;
-      /** See `ObservedLab.confirmed`. */
+      /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
       readonly onConfirm: () => void;
     },
   ) {
@@ -63,8 +69,8 @@ export class DatabaseWatch {
         node: node.name,
         database,
         now,
-        onChange: (what) => {
-          if (this.#sources.of(node.name) === source) this.#changed(what);
+        onChange: (change) => {
+          if (this.#sources.of(node.name) === source) this.#changed(change);
         },
       });
       return source;
@@ -85,13 +91,14 @@ export class DatabaseWatch {
     return this.#view;
   }
 
-  /** Every problem that the leader reports is confirmed, and its cause has been looked up. */
+  /** Whether every problem that the leader reports is confirmed, and its cause has been looked up. */
   get isJudged(): boolean {
     return !this.#leaderView.isUnconfirmed && this.sources.every(({ files }) => !files.reading);
   }
 
   /**
-   * Servers that vote again after their disk was full but would not survive a restart, and a leader whose disk is full.
+   * Returns the warnings about servers that vote again after their disk was full but would not survive a restart, and
+   * about a leader whose disk is full.
    */
   warnings(): readonly Warning[] {
     const { database } = this;
@@ -104,7 +111,7 @@ export class DatabaseWatch {
         const advice = rewrite(`Free disk space on ${node} if it is still full.`, node, database);
         return [{ code: 'replica/lost-entries', message, ...advice, quote: error.quote, node, database: id }];
       }
-      if (node !== this.#fullLeader()) return [];
+      if (node !== this.#findLeaderWithFullDisk()) return [];
       const message = `The disk of ${node} is full. It leads ${short}, and will fail with one of the next writes.`;
       return [{ code: 'replica/low-on-disk', message, fix: `Free disk space on ${node}.`, node, database: id }];
     });
@@ -114,49 +121,55 @@ export class DatabaseWatch {
     return this.#sources.asking(node);
   }
 
-  /** Something in {@link Surroundings} changed. */
+  /** Discards the cached view, because something in {@link RaftWatchContext} has changed. */
   refresh(): void {
     this.#view = null;
   }
 
   close(): void {
-    this.#stopHurry();
+    this.#cancelSlowdown();
     this.#sources.close();
   }
 
-  #changed(what: SourceChange): void {
+  #changed(change: SourceChange): void {
     this.#view = null;
     const wasCalm = this.#leaderView.isCalm;
     this.#readLeader();
-    if (what === 'same' && wasCalm && this.#leaderView.isCalm && this.#electingSince === null)
+    if (change === 'same' && wasCalm && this.#leaderView.isCalm && this.#electingSince === null)
       return this.options.onConfirm();
-    if (what === 'row' || what === 'status') this.#followElection();
-    if (what === 'row') for (const source of this.sources) void source.ask();
+    if (change === 'row' || change === 'status') this.#followElection();
+    if (change === 'row') for (const source of this.sources) void source.ask();
     this.options.onChange();
   }
 
-  /** Takes over what the leader reports about the others, and reads the files of servers with a problem. */
+  /**
+   * Determines the leader and records what it reports about the other servers. Also reads the files of servers that
+   * have a problem.
+   */
   #readLeader(): void {
-    const all = this.sources.filter(({ answers, row, status }) => answers && row?.leads && status?.role === 'leader');
-    // The terms of two clusters do not compare.
-    const foreign = all.length < 2 ? [] : foreignIn(this.#build()).map(({ node }) => node);
-    const claims = all.filter(({ node }) => !foreign.includes(node));
-    // A leader that is cut off hears nobody until it steps down, which says nothing about the others.
-    const able = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
-    const leader = able.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
+    const selfDeclaredLeaders = this.sources.filter(
+      ({ answers, row, status }) => answers && row?.leads && status?.role === 'leader',
+    );
+    // Servers of a foreign cluster are excluded, because the terms of two clusters cannot be compared.
+    const foreign = selfDeclaredLeaders.length < 2 ? [] : foreignIn(this.#build()).map(({ node }) => node);
+    const claims = selfDeclaredLeaders.filter(({ node }) => !foreign.includes(node));
+    // A leader that is cut off is ignored. It receives no messages until it steps down, which says nothing about the
+    // others.
+    const workingLeaders = claims.filter((source) => source.status?.status !== 'failed' && !this.#isCut(source));
+    const leader = workingLeaders.toSorted((a, b) => (b.status?.term ?? 0) - (a.status?.term ?? 0))[0] ?? null;
     if (leader?.status == null || leader.statusAt === null) this.#leaderView.forget();
     else this.#leaderView.see(leader.status, leader.statusAt, this.options.surroundings.linkDelay?.());
     if (this.#leader !== leader) {
-      this.#leader?.setPace(pace.calm);
+      this.#leader?.setPace(pollIntervalMs.stable);
       this.#leader = leader;
     }
     if (this.#electingSince === null) leader?.setPace(this.#leaderView.askAfter);
     for (const source of this.sources) {
-      // Its answer shows whether it hangs or only cannot reach the leader.
+      // A server's response to the observer shows whether it hangs, or only cannot reach the leader.
       if (this.#isMissing(source)) void source.ask();
       // Only the log shows that a file has been rewritten after a failed write.
       const isInDoubt = source.status?.status === 'failed' || source.files.error?.of === 'write';
-      if (isInDoubt || this.#problemOf(source) !== null) source.files.look();
+      if (isInDoubt || this.#getProblem(source) !== null) source.files.look();
     }
   }
 
@@ -165,7 +178,7 @@ export class DatabaseWatch {
     return status?.address != null && detached.includes(hostOf(status.address));
   }
 
-  #problemOf({ serverId }: DatabaseSource): FollowerProblem | null {
+  #getProblem({ serverId }: DatabaseSource): FollowerProblem | null {
     return serverId === null ? null : this.#leaderView.problemOf(serverId);
   }
 
@@ -174,8 +187,8 @@ export class DatabaseWatch {
   }
 
   /**
-   * Followers do not push the name of their new leader. So all are asked at each change of a row, and often while a
-   * server has no leader or names a different one.
+   * Adapts the polling to an election. Followers do not push the name of their new leader. So all servers are polled at
+   * each change of a row, and frequently while one has no leader or names a different one.
    */
   #followElection(): void {
     const { now } = this.options;
@@ -184,26 +197,28 @@ export class DatabaseWatch {
     this.#leaderless.see(quorum.leader !== null, now());
     if (before !== this.#leaderless.since) this.#view = null;
 
-    const waiting = this.view().replicas.some(
+    const hasVoterWithoutLeader = this.view().replicas.some(
       (replica) =>
         replica.answers && replica.votes === true && (replica.leads ? replica.node : replica.leader) === null,
     );
-    const settled = quorum.leader !== null && quorum.disagreement === null && !waiting;
+    const settled = quorum.leader !== null && quorum.disagreement === null && !hasVoterWithoutLeader;
     if (settled || quorum.state === 'unknown') {
       this.#electingSince = null;
-      this.#stopHurry();
-      this.#setPace(pace.calm);
+      this.#cancelSlowdown();
+      this.#setPollInterval(pollIntervalMs.stable);
       return;
     }
     if (this.#electingSince === null) {
       this.#electingSince = now();
-      this.#setPace(pace.electing);
-      this.#stopHurry();
-      this.#stopHurry = nodeTimers.after(hurryFor, () => this.#setPace(pace.stalled));
+      this.#setPollInterval(pollIntervalMs.electing);
+      this.#cancelSlowdown();
+      this.#cancelSlowdown = nodeTimers.after(fastPollingDurationMs, () =>
+        this.#setPollInterval(pollIntervalMs.stalled),
+      );
     }
   }
 
-  #setPace(ms: number): void {
+  #setPollInterval(ms: number): void {
     for (const source of this.sources)
       source.setPace(source === this.#leader ? Math.min(ms, this.#leaderView.askAfter) : ms);
   }
@@ -213,9 +228,9 @@ export class DatabaseWatch {
     const { id, title, short, protocol, traits, ports } = this.database;
     const replicas = this.#sources.nodes.map((node) => {
       const isUnjoined = node.state === 'running' && surroundings.isUnjoined?.(node.name) === true;
-      // The values of its earlier servers belong to a cluster that it has left.
+      // A node that is in no cluster ignores its source, whose values belong to a cluster that the node has left.
       const source = isUnjoined ? undefined : this.#sources.of(node.name);
-      const hangs = source !== undefined && this.#isMissing(source) && this.#problemOf(source) !== null;
+      const hangs = source !== undefined && this.#isMissing(source) && this.#getProblem(source) !== null;
       const answers = node.state === 'running' && source?.answers === true && !hangs;
       const isListed = id !== 'cluster' && surroundings.isCentral?.(node.name) === true;
       return replicaOf({
@@ -238,13 +253,13 @@ export class DatabaseWatch {
                 answers,
                 leader: this.#leader?.node ?? null,
                 status: source.status?.status ?? null,
-                problem: this.#problemOf(source),
+                problem: this.#getProblem(source),
                 error: source.files.error,
                 isDiskFull: source.row?.model === 'clustered' && surroundings.isDiskFull(node.name, this.database),
               })
             : null,
         left: source?.left ?? false,
-        // The product's list of members has the roles in its own database, not in OVN's.
+        // The roles in the product's list of members apply to the product's own database, not to OVN's.
         memberRole: this.database.id === 'cluster' ? surroundings.memberRole(node.name) : null,
         nodeAt: (address) => surroundings.nodeAt(address),
       });
@@ -261,12 +276,12 @@ export class DatabaseWatch {
       replicas,
       ...(this.#leaderless.since === null ? {} : { leaderlessSince: this.#leaderless.since }),
     };
-    const full = this.#fullLeader();
+    const leaderWithFullDisk = this.#findLeaderWithFullDisk();
     const linked = withBrokenLinks(withoutForeign(view));
-    return full === null ? linked : withFullLeader(linked, full);
+    return leaderWithFullDisk === null ? linked : withFullLeader(linked, leaderWithFullDisk);
   }
 
-  #fullLeader(): string | null {
+  #findLeaderWithFullDisk(): string | null {
     const node = this.#leader?.node;
     return node !== undefined && this.options.surroundings.isDiskFull(node, this.database) ? node : null;
   }

@@ -7,16 +7,18 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { readEnd } from '../../../../engines/nodes/read-file.ts';
 
-/** Milliseconds until the files are read again. */
-const pace = 2000;
+/** The minimum interval between two reads of the files. */
+const minReadIntervalMs = 2000;
 
 const isFailure = ({ text }: LogLine) => text.includes(': write failed (');
 
 /**
- * The line that says why the last write of a standalone ovsdb-server to its file failed. Null if it succeeded. The log
- * has a line for each failed write: `2026-12-21T01:23:55.802Z|00003|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write
- * failed (No space left on device)`. The file has a date in each entry: `{"_date":1797816235754,…}`, in milliseconds.
- * @param log the end of its log
+ * Returns the log line that says why the last write of a standalone ovsdb-server to its file failed, or null if that
+ * write succeeded. The log has a line for each failed write:
+ * `2026-12-21T01:23:55.802Z|00003|ovsdb_log|WARN|/var/lib/ovn/ovnnb_db.db: write failed (No space left on
+ * device)`. The file has a date in each entry: `{"_date":1797816235754,…}`, in milliseconds. A failure only counts if
+ * no entry is newer.
+ * @param log the end of the server's log
  * @param file the end of its database file
  */
 export function failedWrite(log: readonly LogLine[], file: string): Quote | null {
@@ -39,14 +41,14 @@ export class FailedWrites {
     private readonly onChange: () => void,
   ) {}
 
-  /** Why its last write failed. Null if it succeeded, or if that is not known. */
+  /** The log line that says why the last write failed. Null if it succeeded, or if that is not known. */
   get reason(): Quote | null {
     return this.#reason;
   }
 
-  /** Reads the log, unless that was done a moment ago. */
+  /** Starts reading the log, unless that was done a moment ago. */
   look(): void {
-    if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < pace) return;
+    if (this.#reading || this.now() - (this.#readAt ?? Number.NEGATIVE_INFINITY) < minReadIntervalMs) return;
     this.#reading = true;
     void this.#read();
   }

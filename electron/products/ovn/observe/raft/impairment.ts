@@ -6,24 +6,27 @@ import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import type { FollowerProblem } from './leader-view.ts';
 import { noSpace, type LoggedError } from '../ovsdb/server-log.ts';
 
-const damage = /error reading record|unexpected file format|cannot identify file type|parse error/;
+const damagePattern = /error reading record|unexpected file format|cannot identify file type|parse error/;
 
-/** What is known about one server of a Raft database that may be wrong. */
+/** The evidence about what may be wrong with one server of a Raft database. */
 export interface ServerProblems {
   readonly node: string;
   readonly database: OvnDatabase;
-  /** Node that leads; null while there is none. */
+  /** The leader's node, or null while there is no leader. */
   readonly leader: string | null;
   readonly answers: boolean;
-  /** Its own status, e.g. `failed`. */
+  /** The status that the server itself reports, e.g. `failed`. */
   readonly status: string | null;
-  /** Reported by the leader. */
+  /** The problem that the leader reports about this server. */
   readonly problem: FollowerProblem | null;
   readonly error: LoggedError | null;
   readonly isDiskFull: boolean;
 }
 
-/** Why a server cannot vote although it responds, or why it cannot start; null if nothing is wrong. */
+/**
+ * Diagnoses why a Raft server cannot vote although it responds, or why it cannot start. Returns null if nothing is
+ * wrong.
+ */
 export function impairmentOf(problems: ServerProblems): Impairment | null {
   const { node, database, leader, answers, status, problem, error, isDiskFull } = problems;
   const { short } = database;
@@ -38,7 +41,7 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
   });
   if (status === 'failed')
     return cannotWrite({ fix: `Free disk space on ${node}, then restart the server there: \`${restart(database)}\`` });
-  // A leader keeps its role until a write fails, see `predictions.ts`.
+  // A leader with a full disk keeps its role until a write fails, so it is not impaired yet (see `predictions.ts`).
   if (leader === null || leader === node) return null;
   if (problem === null) return isDiskFull ? cannotWrite({ fix: `Free disk space on ${node}.` }) : null;
   if (failed !== null || isDiskFull) return cannotWrite(rewrite(`Free disk space on ${node}.`, node, database));
@@ -56,7 +59,10 @@ export function impairmentOf(problems: ServerProblems): Impairment | null {
       };
 }
 
-/** A follower only answers when its entries are synced, and tries that again with the next write (ovsdb/log.c). */
+/**
+ * The impairment of a follower that could not sync its file. A follower only acknowledges entries once they are synced,
+ * and only retries that with the next write (ovsdb/log.c).
+ */
 function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError): Impairment {
   const command = restart(database);
   return {
@@ -69,12 +75,13 @@ function cannotSync({ node, database }: ServerProblems, { quote }: LoggedError):
 }
 
 /**
- * Only a file that is gone, or whose contents are damaged, is given up: a wrong permission or a lock leaves it intact.
+ * The impairment of a server that cannot open its database. Replacing the node is only suggested if the file is gone or
+ * damaged: a wrong permission or a lock leaves it intact.
  */
 function cannotStart({ node, database }: ServerProblems, { reason, quote }: LoggedError): Impairment {
   const message = `${database.short} does not start on ${node}`;
   const isMissing = /open failed \(No such file/.test(reason);
-  if (!isMissing && !damage.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
+  if (!isMissing && !damagePattern.test(reason)) return { cause: 'damaged', message, ...unknownCause(), quote };
   return {
     cause: 'damaged',
     message: `${message}, because its file is ${isMissing ? 'missing' : 'damaged'}`,
@@ -85,14 +92,16 @@ function cannotStart({ node, database }: ServerProblems, { reason, quote }: Logg
 }
 
 /**
- * How to repair a database file with a gap. Entries that a server could not write are still missing after space was
- * freed, and a server does not open such a file: `record 38 with index 32 skips past expected index 20`. But the
- * running server has them in memory, and a compaction writes them all to a new file.
+ * Returns advice to repair a database file with a gap by compacting it. Entries that a server could not write are still
+ * missing after space was freed, and a server does not open such a file:
+ * `record 38 with index 32 skips past expected index 20`. But the running server has them in memory, and a compaction
+ * writes them all to a new file.
+ * @param firstStep a sentence that says what to do before that
  */
-export function rewrite(first: string, node: string, database: OvnDatabase): AdviceWithRemedy {
+export function rewrite(firstStep: string, node: string, database: OvnDatabase): AdviceWithRemedy {
   const command = appctl(database, 'ovsdb-server/compact');
   return {
-    fix: `${first} Then rewrite the database file on ${node}: \`${command}\``,
+    fix: `${firstStep} Then rewrite the database file on ${node}: \`${command}\``,
     remedies: [{ do: 'type', node, command }],
   };
 }

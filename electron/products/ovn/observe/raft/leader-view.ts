@@ -1,132 +1,146 @@
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { ClusterStatus, ListedServer } from './cluster-status.ts';
 
-/** What the leader reports about another server: no messages arrive from it, or its copy does not catch up. */
+/**
+ * A problem that the leader reports about another server: no messages arrive from it, or its replica does not catch up.
+ */
 export type FollowerProblem = 'unreachable' | 'behind';
 
 /**
- * Milliseconds for which a problem must last: a leader that was busy has old messages from everybody, and replicating a
- * write over a slow link takes seconds.
+ * How long a problem must persist to be confirmed. A leader that was busy has old messages from all servers, and
+ * replicating a write over a slow link takes seconds.
  */
-const confirmed: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300, behind: 5000 };
+const confirmationDelayMs: Readonly<Record<FollowerProblem, Millis>> = { unreachable: 300, behind: 5000 };
 
 /**
- * Milliseconds between two questions to the leader: while all is well, and while a problem is new.
+ * The interval between two polls of the leader: while all is well, and while a problem is unconfirmed.
  *
- * At worst a follower falls silent right after a message. If it is already late by {@link lateAfter} at a question, the
- * next one is asked at the moment of {@link silentAfter}. If not, that moment has passed at the next one: 400 + 900 =
- * 1.3 s with an election timer of 1 s. The problem is confirmed 0.3 s later, after 1.6 s. This leaves 0.4 s of the 2 s
- * within which a verdict must change. A longer election timer makes this longer, since followers then send less often.
- * A server that hangs is still noticed in time, by `probe` in `database-server.ts`.
+ * At worst a follower stops responding right after a message. If a poll finds it later than {@link getLateThresholdMs},
+ * the next poll is timed for {@link getUnreachableThresholdMs}. Otherwise that moment has passed by the next poll: 400
+ * + 900 = 1.3 s with an election timer of 1 s. The problem is confirmed 0.3 s later, after 1.6 s. This leaves 0.4 s of
+ * the 2 s within which the headline must change. A longer election timer makes this longer, since followers then send
+ * less often. A server that hangs is still noticed in time, by `serverInactivityProbe` in `database-server.ts`.
  */
-const leaderPace = { calm: 900, doubt: 320 };
+const leaderPollIntervalMs = { calm: 900, doubt: 320 };
 
 interface Reported {
   readonly problem: FollowerProblem;
   readonly since: Millis;
-  /** Last log entry of the server at that time. If it increases, the server is not stuck. */
+  /** The index of the server's last log entry at that time. If it increases, the server is not stuck. */
   readonly index: number | null;
 }
 
 /**
- * What the leader of a Raft database knows about the other servers. A server can respond on its own socket, describe
- * itself as a healthy member, and still be unable to vote for a single entry, e.g. because its disk is full or the
- * network drops its packets.
+ * Tracks what the leader of a Raft database reports about the other servers. A server can respond on its own socket,
+ * describe itself as a healthy member, and still be unable to acknowledge a single entry, e.g. because its disk is full
+ * or the network drops its packets.
  */
 export class LeaderView {
   #leadership = '';
   #seenAt: Millis = 0;
-  #linkDelay = 0;
-  #askAfter = leaderPace.calm;
+  #linkDelayMs = 0;
+  #nextPollDelayMs = leaderPollIntervalMs.calm;
   readonly #reported = new Map<string, Reported>();
 
   /**
-   * @param status of the leader
-   * @param at when it was read
-   * @param linkDelay milliseconds that slow links add to a round trip
+   * Records a status of the leader.
+   * @param readAt when it was read
+   * @param linkDelayMs the time that slow links add to a round trip
    */
-  see(status: ClusterStatus, at: Millis, linkDelay = 0): void {
+  see(status: ClusterStatus, readAt: Millis, linkDelayMs = 0): void {
     const leadership = `${status.serverId} ${status.term}`;
     if (leadership !== this.#leadership) this.forget();
-    if (at === this.#seenAt) return;
+    if (readAt === this.#seenAt) return;
     this.#leadership = leadership;
-    this.#seenAt = at;
-    this.#linkDelay = linkDelay;
+    this.#seenAt = readAt;
+    this.#linkDelayMs = linkDelayMs;
     const followers = status.servers.filter(({ id }) => id !== status.serverId);
     for (const server of followers) {
-      const problem = problemOf(server, status);
+      const problem = findProblem(server, status);
       const before = this.#reported.get(server.id);
       if (problem === null) this.#reported.delete(server.id);
       else if (before?.problem !== problem || before.index !== server.matchIndex)
-        this.#reported.set(server.id, { problem, since: at, index: server.matchIndex });
+        this.#reported.set(server.id, { problem, since: readAt, index: server.matchIndex });
     }
-    const due = followers.map((server) => untilSilent(server, status));
-    this.#askAfter = Math.min(this.isUnconfirmed ? leaderPace.doubt : leaderPace.calm, ...due);
+    const deadlinesMs = followers.map((server) => getTimeUntilUnreachableMs(server, status));
+    this.#nextPollDelayMs = Math.min(
+      this.isUnconfirmed ? leaderPollIntervalMs.doubt : leaderPollIntervalMs.calm,
+      ...deadlinesMs,
+    );
   }
 
-  /** To be called when there is no leader. */
+  /** Forgets all reports. Called when there is no leader, or a new one. */
   forget(): void {
     this.#leadership = '';
     this.#seenAt = 0;
-    this.#askAfter = leaderPace.calm;
+    this.#nextPollDelayMs = leaderPollIntervalMs.calm;
     this.#reported.clear();
   }
 
-  /** The confirmed problem of a server; null if there is none. */
+  /** Returns the confirmed problem of a server, or null if there is none. */
   problemOf(serverId: string): FollowerProblem | null {
     const reported = this.#reported.get(serverId);
     return reported !== undefined && this.#isConfirmed(reported) ? reported.problem : null;
   }
 
   /**
-   * Whether the leader receives nothing from a server, and the server has not answered Quorate since this was first
-   * reported.
-   * @param answeredAt when it last answered Quorate
+   * Whether the leader receives nothing from a server, and the server has not responded to Quorate either since this
+   * was first reported.
+   * @param respondedAt when it last responded to Quorate
    */
-  isMissing(serverId: string, answeredAt: Millis): boolean {
+  isMissing(serverId: string, respondedAt: Millis): boolean {
     const reported = this.#reported.get(serverId);
-    return reported?.problem === 'unreachable' && answeredAt < reported.since;
+    return reported?.problem === 'unreachable' && respondedAt < reported.since;
   }
 
-  /** The leader reports no problem, not even a new one. */
+  /** Whether the leader reports no problem, not even an unconfirmed one. */
   get isCalm(): boolean {
     return this.#reported.size === 0;
   }
 
-  /** A problem is new and may pass. */
+  /** Whether a problem is new and may still pass. */
   get isUnconfirmed(): boolean {
     return [...this.#reported.values()].some((reported) => !this.#isConfirmed(reported));
   }
 
-  /** Milliseconds from the last status to the next question. */
+  /** The time from the last status to the next poll. */
   get askAfter(): number {
-    return this.#askAfter;
+    return this.#nextPollDelayMs;
   }
 
   #isConfirmed({ problem, since }: Reported): boolean {
-    // TCP can need a second round trip before it sends more.
-    return this.#seenAt - since >= confirmed[problem] + 2 * this.#linkDelay;
+    // Allow for two round trips over slow links, because TCP can need a second one before it sends more.
+    return this.#seenAt - since >= confirmationDelayMs[problem] + 2 * this.#linkDelayMs;
   }
 }
 
-/** Followers answer the leader three times in the length of an election timer (raft.c, `raft_reset_ping_timer`). */
-const lateAfter = ({ electionTimer }: ClusterStatus) => 0.4 * (electionTimer ?? 1000);
-const silentAfter = ({ electionTimer }: ClusterStatus) => Math.max(electionTimer ?? 0, 1000);
+/**
+ * Returns the time without a message after which a follower is late. Followers respond to the leader three times per
+ * election timer (raft.c, `raft_reset_ping_timer`).
+ */
+const getLateThresholdMs = ({ electionTimer }: ClusterStatus) => 0.4 * (electionTimer ?? 1000);
+const getUnreachableThresholdMs = ({ electionTimer }: ClusterStatus) => Math.max(electionTimer ?? 0, 1000);
 
-/** Milliseconds without a message from a server. Before its election a leader had no reason to hear from the others. */
-function silenceOf({ lastMessage }: ListedServer, { ledFor }: ClusterStatus): number {
+/**
+ * Returns the time since the leader's last message from a server. It is capped at the time since the election, before
+ * which the leader had no reason to hear from the others.
+ */
+function getTimeSinceMessageMs({ lastMessage }: ListedServer, { ledFor }: ClusterStatus): number {
   return Math.min(lastMessage ?? Number.POSITIVE_INFINITY, ledFor ?? 0);
 }
 
-/** Milliseconds until a server that is late counts as silent; infinite if it is not late, or already silent. */
-function untilSilent(server: ListedServer, status: ClusterStatus): number {
-  const silence = silenceOf(server, status);
-  const left = silentAfter(status) - silence;
-  return silence > lateAfter(status) && left >= 0 ? left + 10 : Number.POSITIVE_INFINITY;
+/**
+ * Returns the time until a late server counts as unreachable. It is infinite if the server is not late, or already
+ * unreachable.
+ */
+function getTimeUntilUnreachableMs(server: ListedServer, status: ClusterStatus): number {
+  const sinceMessageMs = getTimeSinceMessageMs(server, status);
+  const remainingMs = getUnreachableThresholdMs(status) - sinceMessageMs;
+  return sinceMessageMs > getLateThresholdMs(status) && remainingMs >= 0 ? remainingMs + 10 : Number.POSITIVE_INFINITY;
 }
 
-function problemOf(server: ListedServer, status: ClusterStatus): FollowerProblem | null {
-  if (silenceOf(server, status) > silentAfter(status)) return 'unreachable';
+function findProblem(server: ListedServer, status: ClusterStatus): FollowerProblem | null {
+  if (getTimeSinceMessageMs(server, status) > getUnreachableThresholdMs(status)) return 'unreachable';
   const { matchIndex } = server;
   return matchIndex !== null && status.lastIndex !== null && matchIndex < status.lastIndex ? 'behind' : null;
 }

@@ -4,35 +4,35 @@ import { endOfFile } from '../../../../engines/nodes/byte-stream.ts';
 
 /** The remote end of an established connection. */
 export interface PeerConnection {
-  /** IPv4, dotted. */
+  /** The IPv4 address in dotted notation. */
   readonly address: string;
   readonly port: number;
 }
 
-/** proc(5): `01` of `st` in `/proc/net/tcp` is TCP_ESTABLISHED. */
+/** The value of TCP_ESTABLISHED in the column `st` of `/proc/net/tcp` (proc(5)). */
 const established = '01';
 
 /**
- * The established TCP connections of the process in that pid file, without those of other programs that use the same
- * server. Null if they could not be read in time, or at all (no such process, or another user's).
- * @param timeout milliseconds
+ * Reads the established TCP connections of the process named in a pid file of a node, without those of other programs
+ * that use the same server. Returns null if they could not be read in time, or at all (no such process, or another
+ * user's).
  */
 export function connectionsOf(
   sockets: NodeSockets,
   pidFile: string,
-  timeout: number,
+  timeoutMs: number,
 ): Promise<readonly PeerConnection[] | null> {
   const socket = sockets.open(`sockets:${pidFile}`);
   const connections = new Promise<readonly PeerConnection[] | null>((resolve) => {
     let text = '';
-    socket.onText((piece) => (text += piece));
+    socket.onText((chunk) => (text += chunk));
     socket.onClose((reason) => resolve(reason === endOfFile ? readConnections(text) : null));
   });
-  return withFallback(connections, timeout, null, { ref: false }).finally(() => socket.close());
+  return withFallback(connections, timeoutMs, null, { ref: false }).finally(() => socket.close());
 }
 
 /**
- * Reads lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order:
+ * Parses lines `LOCAL REMOTE STATE` from `/proc/net/tcp`. They are hexadecimal, with addresses in host order:
  * `0B07E70A:19F1` is 10.231.7.11 port 6641.
  */
 export function readConnections(text: string): readonly PeerConnection[] {

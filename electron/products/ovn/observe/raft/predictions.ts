@@ -3,8 +3,9 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import { setsOf, withFollowersApart } from '../../../../core/observers/followers-apart.ts';
 
 /**
- * Adds what follows if the disk of the leader is full. It still leads and commits, until the last block of its file is
- * full, too. Then it steps down, and the others need a majority without it.
+ * Adds to a Raft database's view the consequences of a full disk on its leader, `node`. The leader still commits until
+ * the last block of its file is full too. Then it steps down, and the others need a majority without it. So this
+ * predicts an outage, or the node losses that would cause one.
  */
 export function withFullLeader(database: DatabaseView, node: string): DatabaseView {
   const { voting, needed } = quorumOf(database);
@@ -15,11 +16,14 @@ export function withFullLeader(database: DatabaseView, node: string): DatabaseVi
   return { ...database, predictions: [...(database.predictions ?? []), ...predictions] };
 }
 
-/** Adds what follows from the connections that followers report. */
-export const withBrokenLinks = (database: DatabaseView): DatabaseView => withFollowersApart(database, areApart);
+/** Adds to a Raft database's view the consequences of broken connections between followers. */
+export const withBrokenLinks = (database: DatabaseView): DatabaseView => withFollowersApart(database, areDisconnected);
 
-/** A connection in either direction is enough. Servers that have just joined have not tried one yet. */
-function areApart(a: Replica, b: Replica): boolean {
+/**
+ * Whether two servers are disconnected from each other. A connection in either direction is enough. A failed attempt is
+ * also required, because servers that have just joined have not tried to connect yet.
+ */
+function areDisconnected(a: Replica, b: Replica): boolean {
   const reaches = (one: Replica, other: Replica) => one.peers?.includes(other.serverId ?? '') !== false;
   const hasFailed = (one: Replica, other: Replica) => one.connections.includes(`(->${other.serverId})`);
   return !reaches(a, b) && !reaches(b, a) && (hasFailed(a, b) || hasFailed(b, a));

@@ -11,44 +11,47 @@ import { appctl } from '../ovsdb/appctl.ts';
 import type { OvnDatabase } from '../ovsdb/database-server.ts';
 
 /**
- * Milliseconds that a problem must last. `broken`: after a restart the other servers need a moment to connect again.
- * `leftover`: a node that is removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter that was
- * replaced while it was away join its own database again. `unlisted`: the leader's list is read a moment after a new
- * server has joined.
+ * How long each problem must persist before it is reported. `broken`: after a restart, the other servers need a moment
+ * to reconnect. `leftover`: a node that is removed disappears shortly before its vote. `kicked`: MicroOVN lets a voter
+ * that was replaced while it was away rejoin MicroOVN's own database. `unlisted`: the leader's list is read a moment
+ * after a new server has joined.
  */
-const delays = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
+const debounceMs = { broken: 5000, leftover: 2000, kicked: 30_000, unlisted: 3000 };
 
 export interface DatabaseFacts {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly database: DatabaseView;
-  /** Where its servers are in a node. */
+  /** The paths of the database's server in a node. */
   readonly server: OvnDatabase;
   /** Whether a node has a vote in any database. */
   readonly isMember?: (node: string) => boolean;
 }
 
-/** Warnings about a database that follow from its replicas. */
+/**
+ * Returns the warnings about an OVSDB database that follow from the state of its replicas: a lost quorum, leftover
+ * votes, kicked servers, broken connections and others.
+ */
 export function databaseWarnings(facts: DatabaseFacts, lasts: Lasts): readonly Warning[] {
   const { database } = facts;
   const quorum = quorumOf(database);
-  const left = leftovers(facts, quorum, lasts);
+  const leftoverVotes = leftoverWarnings(facts, quorum, lasts);
   return [
-    ...noQuorum(database, quorum),
-    // Without the leftover the number may be odd.
-    ...(left.length > 0 ? left : evenVoters(database, quorum)),
+    ...noQuorumWarnings(database, quorum),
+    // A leftover vote suppresses the warning about an even number of voters, since the number may be odd without it.
+    ...(leftoverVotes.length > 0 ? leftoverVotes : evenVoterWarnings(database, quorum)),
     ...foreignWarnings(facts.lab, database),
     ...impairments(database),
     ...disagreement(database, lasts),
-    ...kicked(facts, quorum, lasts),
-    ...halfConnected(facts, quorum, lasts),
+    ...kickedWarnings(facts, quorum, lasts),
+    ...brokenConnectionWarnings(facts, quorum, lasts),
   ];
 }
 
-function leftovers({ database, server }: DatabaseFacts, { leader }: Quorum, lasts: Lasts): readonly Warning[] {
+function leftoverWarnings({ database, server }: DatabaseFacts, { leader }: Quorum, lasts: Lasts): readonly Warning[] {
   const { id, short } = database;
   return leftoversOf(database)
-    .filter((one) => one.node !== null || lasts(`${id} leftover ${one.id}`, delays.leftover))
+    .filter((one) => one.node !== null || lasts(`${id} leftover ${one.id}`, debounceMs.leftover))
     .map((one) => ({
       code: 'replica/leftover',
       message: `${short} still counts the vote of ${leftoverName(one)} (${one.id}), so it can lose fewer nodes.`,
@@ -58,16 +61,16 @@ function leftovers({ database, server }: DatabaseFacts, { leader }: Quorum, last
 }
 
 /**
- * Servers that are not in the list of the leader any more, but still run: with their old database, or after they have
- * closed it.
+ * Returns the warnings about servers that are not in the leader's list but still run: with their old database, or after
+ * they have closed it.
  */
-function kicked({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function kickedWarnings({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
   const { id, short, replicas } = database;
   const servers = replicas.find(({ node }) => node === quorum.leader)?.servers ?? [];
   if (servers.length === 0) return [];
-  const warning = (node: string, rest: string): Warning => ({
+  const warning = (node: string, detail: string): Warning => ({
     code: 'replica/kicked',
-    message: `${node} was removed from ${short}, but ${rest}.`,
+    message: `${node} was removed from ${short}, but ${detail}.`,
     ...advise(lab, `Replace ${node}`, { do: 'replace-member', node }),
     node,
     database: id,
@@ -76,16 +79,16 @@ function kicked({ lab, database, isMember }: DatabaseFacts, quorum: Quorum, last
     .filter((replica) => replica.answers && replica.votes === true && replica.kind !== 'joining')
     .filter(({ connected, serverId }) => connected === false && serverId !== null)
     .filter(({ serverId }) => !servers.some((server) => server.id === serverId))
-    .filter(({ node }) => lasts(`${id} kicked ${node}`, id === 'cluster' ? delays.kicked : delays.unlisted))
+    .filter(({ node }) => lasts(`${id} kicked ${node}`, id === 'cluster' ? debounceMs.kicked : debounceMs.unlisted))
     .map(({ node }) => warning(node, 'its server still runs with the old database and keeps asking for votes'));
-  const halfGone = replicas
+  const partlyRemoved = replicas
     .filter(({ node, kind, answers, status }) => kind === 'none' && answers && status !== null && isMember?.(node))
-    // A removal takes a node out of one database after the other.
+    // This counts as unfinished, because a removal takes a node out of one database after the other.
     .map(({ node }) => ({ ...warning(node, 'not from the other databases'), unfinished: true as const }));
-  return [...unaware, ...halfGone];
+  return [...unaware, ...partlyRemoved];
 }
 
-function halfConnected({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function brokenConnectionWarnings({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
   const { id, short, replicas } = database;
   const voting = new Set(quorum.voting);
   return replicas
@@ -93,7 +96,7 @@ function halfConnected({ database }: DatabaseFacts, quorum: Quorum, lasts: Lasts
     .flatMap((replica) =>
       brokenPeers(replica)
         .filter((peer) => voting.has(peer))
-        .filter((peer) => lasts(`${id} ${replica.node} ${peer}`, delays.broken))
+        .filter((peer) => lasts(`${id} ${replica.node} ${peer}`, debounceMs.broken))
         .map((peer) => ({
           code: 'replica/half-connected',
           message: `${replica.node} cannot connect to ${peer} for ${short}, although both respond.`,
@@ -110,13 +113,14 @@ function kickAdvice(command: string, leader: string | null): Advice {
   return { fix: `Remove it, on ${leader}: \`${command}\``, remedies: [{ do: 'type', node: leader, command }] };
 }
 
-function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
+function noQuorumWarnings(database: DatabaseView, quorum: Quorum): readonly Warning[] {
   const { state, answering, voters, needed } = quorum;
   if (state !== 'lost') return [];
   const { id, short } = database;
   const verb = answering === 1 ? 'responds' : 'respond';
   const fix = remedies(database, quorum);
-  // The leader counts a new server a moment before that server has joined, or has answered Quorate.
+  // A growing cluster can briefly seem to lack a quorum: the leader counts a new server a moment before that server has
+  // joined, or has responded to Quorate.
   const isNew = (node: string) =>
     database.replicas.some(
       (one) =>
@@ -136,7 +140,7 @@ function noQuorum(database: DatabaseView, quorum: Quorum): readonly Warning[] {
   ];
 }
 
-function evenVoters({ id, short }: DatabaseView, { state, voters }: Quorum): readonly Warning[] {
+function evenVoterWarnings({ id, short }: DatabaseView, { state, voters }: Quorum): readonly Warning[] {
   if (state === 'unknown' || voters === 0 || voters % 2 === 1) return [];
   return [
     {
@@ -148,7 +152,7 @@ function evenVoters({ id, short }: DatabaseView, { state, voters }: Quorum): rea
   ];
 }
 
-/** Nodes to which a replica has a broken connection. */
+/** Lists the nodes to which a replica has a broken connection. */
 function brokenPeers({ connections, servers }: Replica): readonly string[] {
   const broken = connections
     .filter((token) => token.startsWith('('))
