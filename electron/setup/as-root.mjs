@@ -2,19 +2,20 @@ import { spawnSync } from 'node:child_process';
 import { hasTerminal } from './permission.mjs';
 import { has, runInTerminal, runQuietly, say, SetupError } from './say.mjs';
 
-/** sudo drops these, and apt and Docker need them behind a proxy. */
-const proxies = ['http_proxy', 'https_proxy', 'no_proxy'].flatMap((name) => [name, name.toUpperCase()]);
+/** The proxy variables. sudo drops them by default, but apt and Docker need them behind a proxy. */
+const proxyVariables = ['http_proxy', 'https_proxy', 'no_proxy'].flatMap((name) => [name, name.toUpperCase()]);
 
+/** Whether this process runs as root. */
 export const isRoot = () => process.getuid?.() === 0;
 
 /** Whether this is Linux, and the user is root or can try sudo. */
 export const canBeRoot = () => process.platform === 'linux' && (isRoot() || has('sudo'));
 
-/** A command as this user has to type it. @param {string} command */
+/** Formats a root command as this user has to type it: with `sudo`, unless the user is root. @param {string} command */
 export const typed = (command) => (isRoot() ? command : `sudo ${command}`);
 
 /**
- * Lets sudo ask for the password if it needs one, so that the next commands run without a question.
+ * Lets sudo prompt for the password if it needs one, so that the next commands run without a prompt.
  * @throws SetupError if sudo refuses, or if there is no terminal to ask in
  */
 export async function becomeRoot() {
@@ -26,13 +27,17 @@ export async function becomeRoot() {
 }
 
 /**
- * Runs a program as root, and returns its output. Ask for permission first.
- * @param {readonly string[]} words program and arguments
+ * Runs a program as root, and returns its output. The caller must have asked for the user's permission.
+ * @param {readonly string[]} argv the program and its arguments
  * @throws SetupError with the output if it fails
  */
-export async function runAsRoot(words) {
-  if (isRoot()) return runQuietly(words[0], words.slice(1));
+export async function runAsRoot(argv) {
+  if (isRoot()) return runQuietly(argv[0], argv.slice(1));
   await becomeRoot();
-  const kept = proxies.filter((name) => process.env[name]);
-  return runQuietly('sudo', ['-n', ...(kept.length === 0 ? [] : [`--preserve-env=${kept.join(',')}`]), ...words]);
+  const preserved = proxyVariables.filter((name) => process.env[name]);
+  return runQuietly('sudo', [
+    '-n',
+    ...(preserved.length === 0 ? [] : [`--preserve-env=${preserved.join(',')}`]),
+    ...argv,
+  ]);
 }

@@ -1,4 +1,7 @@
-/** `npm run bench [-- PART…]`: sets up, builds the benchmark and runs these parts (see test/bench/parts.ts), or all. */
+/**
+ * `npm run bench [-- PART…]`: runs the set-up, builds the benchmark, and runs the named parts of it (see
+ * test/bench/parts.ts), or all of them.
+ */
 import { join } from 'node:path';
 import { fail, runInTerminal } from './say.mjs';
 import { root, setUp, setUpImages } from './setup.mjs';
@@ -20,13 +23,13 @@ try {
     },
     logLevel: 'warning',
   });
-  const bench = (...words) => runInTerminal(process.execPath, [join(root, 'dist', 'bench.js'), ...words]);
+  const runBench = (...args) => runInTerminal(process.execPath, [join(root, 'dist', 'bench.js'), ...args]);
   const parts = process.argv.slice(2);
-  // A wrong name must not cost the time to build the images.
-  process.exitCode = await bench('--check', ...parts);
+  // Check the names of the parts first, so that a typo is reported before the images are built.
+  process.exitCode = await runBench('--check', ...parts);
   if (process.exitCode === 0) {
     await setUpImages();
-    process.exitCode = await bench(...parts);
+    process.exitCode = await runBench(...parts);
   }
 } catch (error) {
   fail(error);

@@ -8,9 +8,9 @@ import { ownGroup, say, untilClosed } from './say.mjs';
 const opener = { darwin: 'open', win32: 'explorer.exe' }[process.platform] ?? 'xdg-open';
 
 /**
- * Serves the app and prints its address, until the server ends. Resolves to its exit code.
- * @param {string} root top folder of the project
- * @param {readonly string[]} args of the server
+ * Starts the web server and prints its address. Resolves to the server's exit code when it exits.
+ * @param {string} root the project's top folder
+ * @param {readonly string[]} args the arguments of the server
  * @param {boolean} opens whether to open the address in the default browser
  */
 export async function runInBrowser(root, args, opens) {
@@ -18,9 +18,9 @@ export async function runInBrowser(root, args, opens) {
     ...ownGroup,
     stdio: ['inherit', 'pipe', 'inherit'],
   });
-  const folder = opens ? privateFolder(root) : null;
+  const folder = opens ? createPrivateFolder(root) : null;
   const lines = createInterface({ input: server.stdout }).on('line', (line) => process.stdout.write(`${line}\n`));
-  if (folder !== null) lines.once('line', (url) => open(url, folder));
+  if (folder !== null) lines.once('line', (url) => openInBrowser(url, folder));
   try {
     return await untilClosed(server);
   } finally {
@@ -28,8 +28,11 @@ export async function runInBrowser(root, args, opens) {
   }
 }
 
-/** In the project if this user can write there, since Ubuntu's browsers are snaps, which cannot read /tmp. */
-function privateFolder(root) {
+/**
+ * Creates a folder that only this user can read. It is in the project if that is writable, since Ubuntu's browsers are
+ * snaps, which cannot read /tmp.
+ */
+function createPrivateFolder(root) {
   try {
     return mkdtempSync(join(root, 'node_modules', '.quorate-open-'));
   } catch {
@@ -38,18 +41,19 @@ function privateFolder(root) {
 }
 
 /**
- * Opens a file that leads to the address: that contains the token, and other users can read the arguments of a browser.
+ * Opens the address in the browser through a private HTML file that redirects to it. The address contains the access
+ * token, and other users can read a browser's arguments.
  */
-function open(url, folder) {
+function openInBrowser(url, folder) {
   const page = join(folder, 'quorate.html');
   writeFileSync(
     page,
     `<!doctype html><meta http-equiv="refresh" content="0;url=${url}"><a href="${url}">Open Quorate</a>\n`,
   );
-  const failed = () => say(`${opener} could not open a browser. Open the address yourself.`);
+  const reportFailure = () => say(`${opener} could not open a browser. Open the address yourself.`);
   spawn(opener, [page], { detached: true, stdio: 'ignore' })
-    .on('error', failed)
-    // explorer.exe always ends with 1.
-    .on('exit', (code) => code !== 0 && process.platform !== 'win32' && failed())
+    .on('error', reportFailure)
+    // explorer.exe always exits with 1.
+    .on('exit', (code) => code !== 0 && process.platform !== 'win32' && reportFailure())
     .unref();
 }

@@ -9,7 +9,7 @@ import { fingerprint, isFresh, writeStamp } from './stamp.mjs';
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
 async function bundleBackend() {
-  // It needs esbuild, which may have been installed only now.
+  // Imported lazily, because it needs esbuild, which may only just have been installed.
   await (await import('./bundle-backend.mjs')).bundleBackend();
 }
 
@@ -28,18 +28,19 @@ async function bundleNodePrograms() {
   }
 }
 
-const below = (...folders) => folders.map((folder) => join(root, folder));
-const commonSources = below('package-lock.json', 'electron/setup/build.mjs');
+const inRoot = (...folders) => folders.map((folder) => join(root, folder));
+const commonSources = inRoot('package-lock.json', 'electron/setup/build.mjs');
 
 /**
- * Builds all parts whose sources have changed. Returns a remark such as `built backend`.
- * @param {import('./say.mjs').Run} run runs the build if there is something to do
- * @param {readonly string[]} later names of parts that are left out
+ * Builds those parts of the app (backend, renderer, node programs) whose sources have changed. Returns a remark such as
+ * `built backend`.
+ * @param {import('./say.mjs').Run} run wraps the build, e.g. to print its duration; only called if something is stale
+ * @param {readonly string[]} later the names of parts to leave out
  * @throws SetupError if this user may not write to the folder
  */
 export function ensureBuild(run = (_title, work) => work(), later = []) {
   return withLock(root, async () => {
-    const stale = staleParts().filter(({ name }) => !later.includes(name));
+    const stale = listStaleParts().filter(({ name }) => !later.includes(name));
     if (stale.length === 0) return 'up to date';
     needWritable(root);
     return run('Building', async () => {
@@ -52,26 +53,26 @@ export function ensureBuild(run = (_title, work) => work(), later = []) {
   });
 }
 
-function staleParts() {
+function listStaleParts() {
   const cache = join(root, 'node_modules', '.cache', 'quorate');
   const parts = [
     {
       name: 'backend',
-      sources: below('electron', 'shared'),
-      outputs: below('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js', 'dist/job.js'),
+      sources: inRoot('electron', 'shared'),
+      outputs: inRoot('dist/serve.js', 'dist/cli.js', 'dist/cli.cjs', 'dist/vm-owner.js', 'dist/job.js'),
       work: bundleBackend,
     },
     {
       name: 'renderer',
-      // The page contains the manual.
-      sources: below('renderer', 'shared', 'docs', 'README.md', 'resources/images', 'resources/recipes'),
-      outputs: below('dist/renderer/index.html'),
+      // The renderer's bundle contains the manual.
+      sources: inRoot('renderer', 'shared', 'docs', 'README.md', 'resources/images', 'resources/recipes'),
+      outputs: inRoot('dist/renderer/index.html'),
       work: bundleRenderer,
     },
     {
       name: 'node programs',
-      sources: below('resources/images', 'shared'),
-      outputs: below('resources/images/microovn/dist', 'resources/images/openattic/dist'),
+      sources: inRoot('resources/images', 'shared'),
+      outputs: inRoot('resources/images/microovn/dist', 'resources/images/openattic/dist'),
       work: bundleNodePrograms,
     },
   ];

@@ -32,7 +32,8 @@ const asModule = {
 const asScript = { ...common, format: 'cjs', outExtension: { '.js': '.cjs' } };
 
 /**
- * For what users wait for, or what runs all day: V8 reads the whole source and keeps it. Names stay, for stack traces.
+ * Options that reduce start-up time and memory, for the bundles that users wait for or that run all day: V8 reads the
+ * whole source and keeps it in memory. Identifiers are not minified, so that stack traces stay readable.
  * @type {import('esbuild').BuildOptions}
  */
 const lean = {
@@ -42,7 +43,7 @@ const lean = {
   plugins: [leanDockerode, lazyModules, sameModuleKeys, asciiOnly],
 };
 
-/** Bundles each entry of the backend with its dependencies, so that the package only needs `dist/`. */
+/** Bundles each entry point of the backend with its dependencies, so that the package only needs `dist/`. */
 export async function bundleBackend() {
   await Promise.all([
     build({
@@ -54,13 +55,14 @@ export async function bundleBackend() {
       },
       ...lean,
     }),
-    // One file each: the owner of the virtual machines outlives the version that started it.
+    // These are single files without lazily loaded packages, because the process that owns the virtual machines
+    // outlives the installed version that started it.
     build({
       ...asModule,
       entryPoints: { 'vm-owner': 'electron/engines/vm/owner/main.ts', main: 'electron/desktop/main.ts' },
       plugins: [leanDockerode],
     }),
-    // Node 20 can only keep the compiled code of a script, not of an ES module.
+    // The command line is CommonJS, because Node 20 can only cache the compiled code of a script, not of an ES module.
     build({
       ...asScript,
       entryPoints: { cli: 'electron/cli/main.ts' },
@@ -77,7 +79,7 @@ export async function bundleBackend() {
         ...common,
         format: 'cjs',
         stdin: { contents: packageEntry(name), resolveDir: root },
-        // Without it, pg loads all of `fetch` to find out where it runs. Node only has it from version 21.
+        // Without `navigator`, which Node only has from version 21, pg loads all of `fetch` to detect its runtime.
         ...(name === 'pg' && { define: { navigator: '{"userAgent":"Node.js"}' } }),
         outdir: undefined,
         outfile: `dist/packages/${name}.cjs`,

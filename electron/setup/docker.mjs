@@ -7,17 +7,18 @@ import { askToInstall, bootstrapPackages, installPackages, missingPackages, syst
 import { has } from './say.mjs';
 
 export const dockerSocket = '/var/run/docker.sock';
-const log = '/var/log/quorate-dockerd.log';
+const dockerdLogPath = '/var/log/quorate-dockerd.log';
 const hasSystemd = () => existsSync('/run/systemd/system');
 
-/** Where to look if Docker does not start. */
-export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : log);
+/** Returns the log (a command or a file) to consult if Docker does not start. */
+export const dockerLog = () => (hasSystemd() ? 'journalctl -u docker' : dockerdLogPath);
 
-/** What it means to {@link joinDockerGroup}, for questions. */
+/** Describes the effect of {@link joinDockerGroup}, as part of a permission prompt. */
 export const joining = () => `add ${userInfo().username} to the group docker, whose members have root access`;
 
 /**
- * Files and folders of which every engine in `engines/discovery/known-sockets.ts`, and every Docker context, has one.
+ * Lists paths that reveal a container engine. Every engine in `engines/discovery/known-sockets.ts`, and every Docker
+ * context, creates at least one of them.
  */
 export function engineTraces() {
   const runtime = process.env.XDG_RUNTIME_DIR ?? `/run/user/${process.getuid?.()}`;
@@ -25,11 +26,11 @@ export function engineTraces() {
   return [dockerSocket, '/run/podman', `${runtime}/docker.sock`, `${runtime}/podman`, ...atHome];
 }
 
-/** True if this machine surely has no engine. Otherwise only the built app can tell. */
+/** Whether this machine certainly has no container engine. If false, only the built app can tell whether it has one. */
 export const hasNoTraceOfEngine = () =>
   !['docker', 'dockerd', 'podman'].some(has) && !process.env.DOCKER_CONFIG && !engineTraces().some(existsSync);
 
-/** What `docker.io` only recommends, but needs here. */
+/** Returns `docker.io`, and the packages that it only recommends but needs on this system. */
 function dockerPackages() {
   const system = systemFile('/etc/os-release');
   const version = /^VERSION_ID="?(\d+)/m.exec(system)?.[1];
@@ -39,9 +40,10 @@ function dockerPackages() {
 }
 
 /**
- * Asks once for all that a machine without an engine needs. One run of apt is much faster than several.
+ * Asks once for permission to install everything that a machine without an engine needs. One run of apt is much faster
+ * than several.
  * @param {readonly string[]} others more packages to install with it
- * @returns {Promise<() => Promise<string>>} installs and starts Docker, and returns a remark
+ * @returns {Promise<() => Promise<string>>} a function that installs and starts Docker, and returns a remark
  * @throws SetupError if the user does not agree
  */
 export async function askToInstallDocker(others) {
@@ -58,8 +60,17 @@ export async function askToInstallDocker(others) {
 /** Starts the daemon as a systemd service, or without systemd as a detached process. Does not wait for its socket. */
 export async function startDocker() {
   if (hasSystemd()) await runAsRoot(['systemctl', 'start', 'docker']);
-  // The first setsid leaves the terminal of sudo, which sends SIGHUP when sudo ends.
-  else await runAsRoot(['setsid', '--fork', '--wait', 'sh', '-c', 'setsid --fork dockerd >>"$0" 2>&1 </dev/null', log]);
+  // The outer setsid detaches from sudo's terminal, which sends SIGHUP when sudo exits.
+  else
+    await runAsRoot([
+      'setsid',
+      '--fork',
+      '--wait',
+      'sh',
+      '-c',
+      'setsid --fork dockerd >>"$0" 2>&1 </dev/null',
+      dockerdLogPath,
+    ]);
 }
 
 /** Whether the socket belongs to the group docker, as the packages set it up. */
@@ -67,8 +78,8 @@ export const hasDockerGroup = () =>
   spawnSync('stat', ['-L', '-c', '%G', dockerSocket], { encoding: 'utf8' }).stdout?.trim() === 'docker';
 
 /**
- * Adds the user to the group. That only counts from the next login, so the user also becomes the owner of the socket,
- * until Docker creates it again. This run and the next commands in the same shell then work.
+ * Adds the user to the group docker. That only takes effect at the next login, so the user also becomes the owner of
+ * the socket until Docker recreates it. This lets the current run and later commands in the same shell use Docker.
  */
 export async function joinDockerGroup() {
   const { username } = userInfo();

@@ -6,7 +6,10 @@ import { isRoot, runAsRoot } from './as-root.mjs';
 
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** The same as in `images/mmdebstrap.ts`, which cannot run before the build. */
+/**
+ * Returns the arguments of mmdebstrap. They duplicate those in `images/mmdebstrap.ts`, which cannot run before the
+ * build.
+ */
 export const mmdebstrapArguments = () => [
   ...['--variant=minbase', '--format=tar', '--dpkgopt=force-unsafe-io'],
   `--mode=${isRoot() ? 'root' : 'unshare'}`,
@@ -14,21 +17,21 @@ export const mmdebstrapArguments = () => [
   'trixie',
 ];
 
-const docker = (...words) =>
-  runAsRoot(['docker', ...words]).then(
+const tryDocker = (...args) =>
+  runAsRoot(['docker', ...args]).then(
     () => true,
     () => false,
   );
 
 /**
- * Pulls or bootstraps Debian for a Docker that has just been installed, while the app is still being built. This only
- * saves time: after any failure the app tries again, and reports why.
- * @returns {Promise<Buffer | null>} mmdebstrap's tar; null if the image was pulled, or after a failure
+ * Pulls or bootstraps the Debian base image for a Docker that has just been installed, while the app is still being
+ * built. This only saves time: after any failure the app tries again, and reports why.
+ * @returns {Promise<Buffer | null>} the tar archive from mmdebstrap; null if the image was pulled, or after a failure
  */
 export async function beginBaseImage() {
-  for (const deadline = Date.now() + 60_000; !(await docker('version')); await delay(200))
+  for (const deadline = Date.now() + 60_000; !(await tryDocker('version')); await delay(200))
     if (Date.now() > deadline) return null;
-  if (await docker('pull', 'debian:trixie-slim')) return null;
+  if (await tryDocker('pull', 'debian:trixie-slim')) return null;
   const options = { encoding: 'buffer', maxBuffer: Infinity, env: { TMPDIR: '/var/tmp', ...process.env } };
   return promisify(execFile)('mmdebstrap', mmdebstrapArguments(), options).then(
     ({ stdout }) => stdout,

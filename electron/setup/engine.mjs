@@ -18,68 +18,68 @@ import { has, SetupError } from './say.mjs';
  * @property {readonly { message: string, fix: string }[]} [notes]
  */
 
-/** Whether the user has chosen an engine with a variable. */
-const isChosen = () =>
+/** Whether the user has chosen an engine with an environment variable. */
+const isEngineChosen = () =>
   ['DOCKER_HOST', 'CONTAINER_HOST', 'DOCKER_CONTEXT', 'QUORATE_ENGINE'].some((name) => process.env[name]);
 
 /** Whether Docker has to be installed, as far as that is known before the app is built. */
-export const needsDocker = () => !isChosen() && canInstall() && docker.hasNoTraceOfEngine();
+export const needsDocker = () => !isEngineChosen() && canInstall() && docker.hasNoTraceOfEngine();
 
 /**
- * Makes sure that there is a container engine. If none responds, it starts the installed Docker daemon, or installs
- * docker.io. If Docker denies access, it adds the user to its group. See `prefersDocker` for a Podman beside it. All
- * need root or sudo, and the permission of the user.
- * @param {string} cli path of the built command line
+ * Makes sure that a container engine is usable. If none responds, it starts the installed Docker daemon, or installs
+ * docker.io. If Docker denies access, it adds the user to its group. See `prefersDocker` for a machine that also has
+ * Podman. All these changes need root or sudo, and the user's permission.
+ * @param {string} cli the path of the built command line
  * @param {'docker' | 'any'} kind `docker` for the tests; `any` includes an installed Podman, whose service Quorate
  *   starts itself
  * @throws SetupError (exit code 3) with the fix if there is no engine afterwards
  */
 export async function ensureEngine(cli, kind) {
-  const found = look(cli, isChosen() ? 'any' : kind);
-  if (found.state !== 'ready') return repairDocker(cli, found);
-  if (!prefersDocker(found)) return responds(found);
-  const stopped = look(cli, 'docker');
-  if (stopped.state === 'ready') return responds(found);
+  const health = detectEngine(cli, isEngineChosen() ? 'any' : kind);
+  if (health.state !== 'ready') return repairDocker(cli, health);
+  if (!prefersDocker(health)) return describeReady(health);
+  const dockerHealth = detectEngine(cli, 'docker');
+  if (dockerHealth.state === 'ready') return describeReady(health);
   try {
-    const problem = found.notes?.find(({ fix }) => fix !== '');
-    return await repairDocker(cli, stopped, problem === undefined ? '' : `${problem.message} `);
+    const problem = health.notes?.find(({ fix }) => fix !== '');
+    return await repairDocker(cli, dockerHealth, problem === undefined ? '' : `${problem.message} `);
   } catch (error) {
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
-    // Podman can still run some labs, and refuses the others with the fix.
-    return `${responds(found)}\n    ${error.message.split('\n')[0]}${error.fix ? `\n    → ${error.fix}` : ''}`;
+    // Continue with Podman. It can still run some labs, and the others are refused with the fix.
+    return `${describeReady(health)}\n    ${error.message.split('\n')[0]}${error.fix ? `\n    → ${error.fix}` : ''}`;
   }
 }
 
-/** @param {Health} found */
-const responds = (found) => `${found.engine} ${found.version} responds`;
+/** Formats the remark for an engine that is ready. @param {Health} health */
+const describeReady = (health) => `${health.engine} ${health.version} responds`;
 
 /**
- * Whether to turn from the Podman that responds to the installed Docker. Only a problem with a fix is worth a question.
- * Without any note, a Podman that is at work stays: a start of Docker would change the packet filter under its
- * containers.
- * @param {Health} found
+ * Whether to start the installed Docker although Podman responds. It is worth prompting the user only if Podman has a
+ * problem with a known fix. Otherwise it needs `--yes`, and a Podman that has no notes and is running containers is
+ * left alone, because starting Docker would change the packet filter under them.
+ * @param {Health} health
  */
 function prefersDocker({ engine, notes = [] }) {
-  if (engine !== 'podman' || isChosen() || !canBeRoot() || !has('dockerd')) return false;
+  if (engine !== 'podman' || isEngineChosen() || !canBeRoot() || !has('dockerd')) return false;
   if (notes.some(({ fix }) => fix !== '')) return true;
   return isAgreed() && (notes.length > 0 || !spawnSync('podman', ['ps', '--quiet'], { encoding: 'utf8' }).stdout);
 }
 
 /**
- * Installs, starts or opens Docker, whichever it needs.
+ * Makes Docker usable: installs it, starts it, or gives the user access to it, whichever is needed.
  * @param {string} cli
- * @param {Health} found why it cannot be used
- * @param {string} [reason] comes before the question
+ * @param {Health} health why Docker cannot be used
+ * @param {string} [reason] text to put before the prompt
  */
-async function repairDocker(cli, found, reason = '') {
-  const refusal = new SetupError(found.message, found.fix, 3);
-  if (isChosen() || !canBeRoot()) throw refusal;
-  if (found.state === 'denied') {
-    if (!canJoin(found)) throw refusal;
-    await askPermission(`${reason}You cannot use Docker yet. May the set-up ${docker.joining()}?`, found.fix);
+async function repairDocker(cli, health, reason = '') {
+  const refusal = new SetupError(health.message, health.fix, 3);
+  if (isEngineChosen() || !canBeRoot()) throw refusal;
+  if (health.state === 'denied') {
+    if (!canJoinDockerGroup(health)) throw refusal;
+    await askPermission(`${reason}You cannot use Docker yet. May the set-up ${docker.joining()}?`, health.fix);
   } else if (has('dockerd')) {
-    const more = isRoot() ? '' : `, and if necessary ${docker.joining()}`;
-    await askPermission(`${reason}Docker is installed, but it does not respond. Start it${more}?`, found.fix);
+    const groupText = isRoot() ? '' : `, and if necessary ${docker.joining()}`;
+    await askPermission(`${reason}Docker is installed, but it does not respond. Start it${groupText}?`, health.fix);
     await docker.startDocker();
   } else if (canInstall()) await (await docker.askToInstallDocker([]))();
   else throw refusal;
@@ -87,32 +87,36 @@ async function repairDocker(cli, found, reason = '') {
 }
 
 /**
- * Waits until Docker responds to this user. Call it only if the user has agreed to join Docker's group.
- * @param {string} cli path of the built command line
+ * Waits until Docker responds to this user, and adds the user to its group if it denies access. Call it only if the
+ * user has agreed to that.
+ * @param {string} cli the path of the built command line
  * @throws SetupError (exit code 3) after 60 s
  */
 export async function waitForDocker(cli) {
   const deadline = Date.now() + 60_000;
   for (;;) {
-    const found = look(cli, 'docker');
-    if (found.state === 'ready') return responds(found);
+    const health = detectEngine(cli, 'docker');
+    if (health.state === 'ready') return describeReady(health);
     if (Date.now() > deadline)
       throw new SetupError(
-        `Docker did not respond within 60 s. ${found.message}`,
+        `Docker did not respond within 60 s. ${health.message}`,
         `See its log: ${docker.dockerLog()}`,
         3,
       );
-    if (canJoin(found)) await docker.joinDockerGroup();
+    if (canJoinDockerGroup(health)) await docker.joinDockerGroup();
     else await delay(100);
   }
 }
 
-/** Whether it is the Docker of this system that denies access, and its group would help. */
-const canJoin = ({ tried = [] }) =>
+/** Whether access was denied by the system's Docker socket, so that joining its group would help. */
+const canJoinDockerGroup = ({ tried = [] }) =>
   !isRoot() && tried.includes(`${docker.dockerSocket}: permission denied`) && docker.hasDockerGroup();
 
-/** Searches for an engine as the app does, since it knows every place where one can be. */
-function look(cli, kind) {
+/**
+ * Returns the health of the engine by running `quorate doctor --json`, since the app knows every location in which an
+ * engine can be.
+ */
+function detectEngine(cli, kind) {
   const env = kind === 'any' ? process.env : { ...process.env, QUORATE_ENGINE: kind };
   const { stdout, stderr } = spawnSync(process.execPath, [cli, 'doctor', '--json'], { encoding: 'utf8', env });
   try {

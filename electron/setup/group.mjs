@@ -3,10 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/**
- * Milliseconds that a program has to clean up after it was asked to end. Playwright closes browsers and removes labs.
- */
-const cleanupTimeout = 30_000;
+/** How long a program has to clean up after SIGINT. Playwright closes browsers and removes labs in that time. */
+const cleanupTimeoutMs = 30_000;
 /** Windows has no process groups. */
 const hasGroups = process.platform !== 'win32';
 /** @type {Set<import('node:child_process').ChildProcess>} */
@@ -14,11 +12,11 @@ const running = new Set();
 let isStopping = false;
 
 /**
- * Runs a program in its own process group, so that {@link stopAll} can end it with all its children.
- * @param {readonly string[]} words program and arguments
+ * Runs a program in its own process group, so that {@link stopAll} can terminate it with all its children.
+ * @param {readonly string[]} argv the program and its arguments
  * @param {{ cwd?: string; env?: NodeJS.ProcessEnv; keep?: boolean; yields?: boolean }} options `keep`: return its
  *   output instead of showing it. `yields`: give it the lowest priority
- * @returns {Promise<{ failure: string | null; output: string }>} `failure`: how it ended, e.g. `exit code 2`,
+ * @returns {Promise<{ failure: string | null; output: string }>} `failure`: how it exited, e.g. `exit code 2`,
  *   `SIGKILL`, `stopped`; null if it succeeded. Rejects if it cannot be started
  */
 export async function runGroup([program, ...args], { keep = false, yields = false, ...options }) {
@@ -41,38 +39,38 @@ export async function runGroup([program, ...args], { keep = false, yields = fals
   }
 }
 
-/** @param {number} pid of the first process of a group */
+/** Gives a process group the lowest CPU priority. @param {number} pid the group's leader */
 function lowerPriority(pid) {
   const lowest = constants.priority.PRIORITY_LOW;
   try {
     setPriority(pid, lowest);
-    // Linux can share the processors between sessions first, and each group here is one (sched(7), "The autogroup
-    // feature").
+    // Linux may divide CPU time between sessions first, and each group here is its own session (sched(7), "The
+    // autogroup feature").
     writeFileSync(`/proc/${pid}/autogroup`, String(lowest));
   } catch (error) {
-    // Other systems have no such file, and Linux lets a user write one only every 100 ms. The program then just ends
-    // sooner.
+    // Other systems have no such file, and Linux lets a user write one only every 100 ms. The program then merely gets
+    // more CPU time.
     if (!['ENOENT', 'EAGAIN', 'EACCES', 'EPERM', 'EROFS'].includes(error.code)) throw error;
   }
 }
 
 /**
- * Ends all running programs. Resolves when none of their processes is left.
- * @param {number} grace ms between SIGTERM and SIGKILL for processes that a program has left behind
+ * Terminates all running programs. Resolves when none of their processes is left.
+ * @param {number} graceMs the time between SIGTERM and SIGKILL for processes that a program has left behind
  */
-export async function stopAll(grace = 5000) {
+export async function stopAll(graceMs = 5000) {
   isStopping = true;
-  await Promise.all([...running].map((child) => stop(child, grace)));
+  await Promise.all([...running].map((child) => stop(child, graceMs)));
 }
 
-async function stop(child, grace) {
-  // The program itself first, since it may need its children to clean up.
+async function stop(child, graceMs) {
+  // Signal only the program itself first, since it may need its children to clean up.
   child.kill('SIGINT');
-  await until(() => child.exitCode !== null || child.signalCode !== null, cleanupTimeout);
+  await waitUntil(() => child.exitCode !== null || child.signalCode !== null, cleanupTimeoutMs);
   const isGone = () => !signalGroup(child, 0);
   for (const signal of ['SIGTERM', 'SIGKILL']) {
     signalGroup(child, signal);
-    if (await until(isGone, grace)) return;
+    if (await waitUntil(isGone, graceMs)) return;
   }
 }
 
@@ -86,7 +84,7 @@ function signalGroup({ pid }, signal) {
   }
 }
 
-async function until(holds, limit) {
-  for (const end = Date.now() + limit; !holds(); await delay(50)) if (Date.now() > end) return false;
+async function waitUntil(condition, timeoutMs) {
+  for (const deadline = Date.now() + timeoutMs; !condition(); await delay(50)) if (Date.now() > deadline) return false;
   return true;
 }

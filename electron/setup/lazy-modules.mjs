@@ -1,8 +1,8 @@
 import { builtinModules } from 'node:module';
 
 /**
- * Packages that most commands and the idle backend never use, by the name of their bundle in `dist/packages/`. Those of
- * one bundle share code.
+ * The packages that most commands and the idle backend never use, by the name of their bundle in `dist/packages/`. The
+ * packages of one bundle share code.
  * @type {Readonly<Record<string, readonly string[]>>}
  */
 export const lazyPackages = {
@@ -17,7 +17,8 @@ export const lazyPackages = {
   pg: ['pg'],
   pino: ['pino'],
   tar: ['tar-stream'],
-  // Only `tar` unpacks a stranger's archive to the disk safely, and only `tar-stream` rewrites an archive in memory.
+  // Both are needed: only `tar` safely unpacks an untrusted archive to disk, and only `tar-stream` rewrites an archive
+  // in memory.
   'tar-files': ['tar'],
   ws: ['ws'],
   xml: ['@xmldom/xmldom'],
@@ -25,17 +26,23 @@ export const lazyPackages = {
   yaml: ['yaml'],
 };
 
-/** @param {string} name as it is imported @returns {string} the expression that loads it */
-function loader(name) {
+/**
+ * Builds the `require` expression that loads a module.
+ * @param {string} name the name by which it is imported
+ * @returns {string}
+ */
+function buildRequireExpression(name) {
   const bundle = Object.keys(lazyPackages).find((key) => lazyPackages[key].includes(name));
   return bundle === undefined ? `require('node:${name}')` : `require('./packages/${bundle}.cjs')['${name}']`;
 }
 
-/** Modules of Node that packages call or extend as a whole, and which are loaded anyway. */
-const functions = ['assert', 'events', 'module', 'process', 'stream'];
+/**
+ * Built-in modules that are not made lazy, because packages call or extend the module itself. Node loads them anyway.
+ */
+const eagerBuiltins = ['assert', 'events', 'module', 'process', 'stream'];
 
 /**
- * A plugin of esbuild with which these packages and the modules of Node are loaded when one of their exports is first
+ * An esbuild plugin that defers loading `lazyPackages` and Node's built-in modules until one of their exports is first
  * used, although the sources import them as usual. A default export that is a function cannot be called this way.
  * @type {import('esbuild').Plugin}
  */
@@ -44,7 +51,7 @@ export const lazyModules = {
   setup(build) {
     const names = [
       ...Object.values(lazyPackages).flat(),
-      ...builtinModules.filter((name) => !functions.includes(name)),
+      ...builtinModules.filter((name) => !eagerBuiltins.includes(name)),
     ];
     build.onResolve({ filter: /./, namespace: 'lazy' }, ({ path }) => ({ path, external: true }));
     build.onResolve({ filter: new RegExp(`^(node:)?(${names.join('|')})$`) }, ({ path }) => ({
@@ -54,13 +61,17 @@ export const lazyModules = {
     // The proxy is the prototype, because esbuild copies a module's own properties at once, but keeps its prototype.
     build.onLoad({ filter: /./, namespace: 'lazy' }, ({ path }) => ({
       contents: `let loaded;
-        const get = (_, name) => (name === '__esModule' ? undefined : (loaded ??= ${loader(path)})[name]);
+        const get = (_, name) => (name === '__esModule' ? undefined : (loaded ??= ${buildRequireExpression(path)})[name]);
         module.exports = Object.create(new Proxy({}, { get }));`,
     }));
   },
 };
 
-/** @param {string} bundle a key of `lazyPackages` @returns {string} the source of its entry */
+/**
+ * Generates the source of a lazy bundle's entry point.
+ * @param {string} bundle a key of `lazyPackages`
+ * @returns {string}
+ */
 export function packageEntry(bundle) {
   return lazyPackages[bundle].map((name) => `exports['${name}'] = require('${name}');`).join('\n');
 }

@@ -5,15 +5,15 @@ import { join } from 'node:path';
 import { runQuietly, SetupError } from './say.mjs';
 import { withLock } from './lock.mjs';
 
-/** Oldest supported version of Node, as in `engines` of package.json. */
+/** The oldest supported version of Node, as in `engines` of package.json. */
 const minNode = [20, 19];
 /**
- * Attempts to install. npm 11 gives up if a download is interrupted, but caches the others, so the next attempt has
- * less to do.
+ * How often `npm ci` is tried after network errors. npm 11 gives up if a download is interrupted, but caches the
+ * others, so the next attempt has less to do.
  */
-const attempts = 3;
+const maxInstallAttempts = 3;
 
-/** @throws SetupError if Node is too old */
+/** Checks the version of Node. @throws SetupError if Node is too old */
 export function checkNode() {
   const [major, minor] = process.versions.node.split('.').map(Number);
   if (major < minNode[0] || (major === minNode[0] && minor < minNode[1])) {
@@ -26,31 +26,33 @@ export function checkNode() {
 
 /**
  * Installs the packages of package-lock.json without running their scripts. Does nothing if they are already installed.
- * @param {string} root top folder of the project
- * @param {import('./say.mjs').Run} run runs the installation if there is something to do
- * @throws SetupError also if this user may not write to the folder
+ * @param {string} root the project's top folder
+ * @param {import('./say.mjs').Run} run wraps the installation, e.g. to print its duration; only called if there is
+ *   something to install
+ * @throws SetupError if npm fails, or if this user may not write to the folder
  */
 export async function ensureModules(root, run = (_title, work) => work()) {
   const stamp = join(root, 'node_modules', '.quorate-lock');
-  const lock = createHash('sha256')
+  const lockfileHash = createHash('sha256')
     .update(readFileSync(join(root, 'package-lock.json')))
     .digest('hex');
-  const present = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === lock;
-  if (present()) return 'present';
+  const isInstalled = () => existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfileHash;
+  if (isInstalled()) return 'present';
   needWritable(root);
   return run('Installing node modules, which takes a minute or two', () =>
     withLock(root, async () => {
-      if (present()) return 'present';
-      await install(root, attempts);
-      writeFileSync(stamp, lock);
+      if (isInstalled()) return 'present';
+      await install(root, maxInstallAttempts);
+      writeFileSync(stamp, lockfileHash);
       return 'installed';
     }),
   );
 }
 
 /**
- * Users may share a Quorate, but only its owner can install and build it.
- * @param {string} root top folder of the project
+ * Checks that this user can write to the project. Several users may share one checkout, but only its owner can install
+ * and build it.
+ * @param {string} root the project's top folder
  * @throws SetupError that names the owner, if this user may not write to the folder
  */
 export function needWritable(root) {
@@ -66,12 +68,12 @@ export function needWritable(root) {
   }
 }
 
-async function install(root, left) {
+async function install(root, attemptsLeft) {
   try {
     await runNpm(['ci', '--global=false', '--ignore-scripts', '--no-audit', '--no-fund'], root);
   } catch (error) {
-    if (left === 1 || !error.message.includes('npm error network')) throw error;
-    await install(root, left - 1);
+    if (attemptsLeft === 1 || !error.message.includes('npm error network')) throw error;
+    await install(root, attemptsLeft - 1);
   }
 }
 

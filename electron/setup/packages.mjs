@@ -4,13 +4,16 @@ import { becomeRoot, canBeRoot, isRoot, runAsRoot, typed } from './as-root.mjs';
 import { askPermission } from './permission.mjs';
 import { has, SetupError } from './say.mjs';
 
-/** A machine that has just booted often runs unattended-upgrades, which holds the lock. */
+/**
+ * The apt command. It waits for the dpkg lock, which unattended-upgrades often holds on a machine that has just booted.
+ */
 const apt = ['env', 'DEBIAN_FRONTEND=noninteractive', 'apt-get', '-o', 'DPkg::Lock::Timeout=600'];
 const install = ['install', '-y', '--no-install-recommends'];
 /**
- * Resolves to apt's complaint, or to an empty text. One update is enough for a run. @type {Promise<string> | undefined}
+ * The one `apt-get update` of this run. Resolves to apt's error message if it failed. @type {Promise<string> |
+ * undefined}
  */
-let updated;
+let aptUpdate;
 
 /** Returns the Debian packages that are not installed. @param {readonly string[]} names */
 export function missingPackages(names) {
@@ -23,10 +26,10 @@ export function missingPackages(names) {
 /** Whether this process can install Debian packages: as root or with sudo, on a system with apt. */
 export const canInstall = () => canBeRoot() && has('apt-get');
 
-/** The packages with which this user can build Debian's image without a registry. */
+/** Lists the packages with which this user can build Debian's image without a registry. */
 export const bootstrapPackages = () => ['mmdebstrap', 'debian-archive-keyring', ...(isRoot() ? [] : ['uidmap'])];
 
-/** The text of a file; empty if this system does not have it. @param {string} path */
+/** Reads a system file. Returns an empty string if this system does not have it. @param {string} path */
 export function systemFile(path) {
   try {
     return readFileSync(path, 'utf8');
@@ -36,9 +39,9 @@ export function systemFile(path) {
 }
 
 /**
- * Installs missing Debian packages, with the permission of the user.
+ * Installs missing Debian packages, with the user's permission.
  * @param {readonly string[]} names
- * @throws SetupError as {@link askToInstall} and {@link installPackages}
+ * @throws SetupError as {@link askToInstall} and {@link installPackages} do
  */
 export async function ensurePackages(names) {
   const missing = missingPackages(names);
@@ -48,42 +51,42 @@ export async function ensurePackages(names) {
 }
 
 /**
- * Asks for the permission, and for the password of sudo.
+ * Asks for permission to install packages, and for the sudo password.
  * @param {readonly string[]} missing
- * @param {string} more the end of the question, e.g. `, and start Docker`
- * @throws SetupError with the command to run if this user cannot install packages or does not want to, and if apt would
- *   remove packages for them, as `docker.io` does with `docker-desktop`
+ * @param {string} questionSuffix the end of the question, e.g. `, and start Docker`
+ * @throws SetupError with the command to run if this user cannot install packages or does not want to; also if apt
+ *   would remove other packages, as installing `docker.io` does with `docker-desktop`
  */
-export async function askToInstall(missing, more = '') {
+export async function askToInstall(missing, questionSuffix = '') {
   const list = missing.join(' ');
   if (!canInstall()) throw new SetupError(`These packages are missing: ${list}.`, `As root: apt-get install ${list}`);
-  refuseRemovals(missing);
-  await askPermission(`Install the Debian packages ${list}${more}?`, typed(`apt-get install ${list}`));
+  assertNoRemovals(missing);
+  await askPermission(`Install the Debian packages ${list}${questionSuffix}?`, typed(`apt-get install ${list}`));
   await becomeRoot();
 }
 
 /**
- * Updates the package lists and installs, without a question. Never removes a package.
+ * Updates the package lists and installs the packages, without prompting. Never removes a package.
  * @param {readonly string[]} missing
  * @throws SetupError with apt's output
  */
 export async function installPackages(missing) {
-  // One broken source fails the update, although the packages may come from another one.
-  updated ??= runAsRoot([...apt, 'update', '-qq']).catch((error) => error.message);
-  const complaint = await updated;
+  // A failed update is not fatal: one broken source fails it, although the packages may come from another one.
+  aptUpdate ??= runAsRoot([...apt, 'update', '-qq']).catch((error) => error.message);
+  const updateError = await aptUpdate;
   try {
     await runAsRoot([...apt, ...install, '--no-remove', '-qq', ...missing]);
   } catch (error) {
-    // The new lists can lead to another result.
-    refuseRemovals(missing);
-    throw new SetupError(`${complaint}${error.message}`, typed(`apt-get install ${missing.join(' ')}`));
+    // Simulate again, because with the updated lists apt may want to remove packages.
+    assertNoRemovals(missing);
+    throw new SetupError(`${updateError}${error.message}`, typed(`apt-get install ${missing.join(' ')}`));
   }
   return `installed ${missing.join(' ')}`;
 }
 
 /** Simulates the installation. @throws SetupError if apt would remove packages */
-function refuseRemovals(missing) {
-  // It fails if there are no package lists yet.
+function assertNoRemovals(missing) {
+  // The exit code is ignored, because the simulation fails if there are no package lists yet.
   const { stdout } = spawnSync('apt-get', ['-s', ...install, ...missing], { encoding: 'utf8' });
   // E.g. `Remv docker-desktop [4.38.0]`
   const removed = [...stdout.matchAll(/^(?:Remv|Purg) (\S+)/gm)].map(([, name]) => name);

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import { SetupError } from './say.mjs';
 
-/** npm keeps these for itself before a `--`, and passes them on after it. */
+/** The flags that skip confirmation. npm consumes them before a `--`, and passes them on after it. */
 export const yesFlags = ['--yes', '-y'];
 
 /** Whether the user has agreed to every change beforehand: `--yes` or `-y`, before or after `--`, or `CI=true`. */
@@ -10,7 +10,7 @@ export const isAgreed = () =>
   process.argv.slice(2).some((word) => yesFlags.includes(word)) ||
   /^(true|1)$/.test(process.env.CI ?? '');
 
-/** Whether somebody can answer a question. */
+/** Whether there is a terminal in which the user can answer a prompt. */
 export const hasTerminal = () => process.stdin.isTTY === true && process.stderr.isTTY === true;
 
 /**
@@ -26,14 +26,14 @@ export async function askPermission(question, command) {
     const message = `${question} There is no terminal to ask in, so nothing was changed.`;
     throw new SetupError(message, `${command}, or agree beforehand: npm start --yes, npm test --yes`, 3);
   }
-  // On its own line, since the question clears the line that it is on.
+  // Start a new line, since the prompt clears the line that it is on.
   stderr.write('\n');
   const readline = createInterface({ input: stdin, output: stderr });
-  // Ctrl+C and Ctrl+D close it without an answer.
+  // Ctrl+C and Ctrl+D close the prompt without an answer, which counts as no.
   const closed = new AbortController();
   readline.once('close', () => closed.abort());
-  const asked = readline.question(`    ${question} [Y/n] `, { signal: closed.signal });
-  const answer = await asked.catch(() => 'no');
+  const pendingAnswer = readline.question(`    ${question} [Y/n] `, { signal: closed.signal });
+  const answer = await pendingAnswer.catch(() => 'no');
   readline.close();
   if (!/^(y(es)?)?$/i.test(answer.trim())) throw new SetupError('Nothing was changed.', command, 3);
 }

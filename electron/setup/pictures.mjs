@@ -1,5 +1,5 @@
 /**
- * `npm run pictures [-- -g TITLE]`: sets up, and takes the pictures in docs/pictures from real labs (see
+ * `npm run pictures [-- -g TITLE]`: runs the set-up, and takes the screenshots in docs/pictures from real labs (see
  * test/pictures).
  */
 import { join } from 'node:path';
@@ -12,8 +12,8 @@ try {
   await setUpImages(['ovn', 'microovn', 'postgres']);
   const playwright = join(root, 'node_modules', '@playwright', 'test', 'cli.js');
   const config = join(root, 'test', 'pictures', 'playwright.config.ts');
-  const words = ['test', '--config', config, ...process.argv.slice(2)];
-  process.exitCode = await runInTerminal(process.execPath, [playwright, ...words]);
+  const args = ['test', '--config', config, ...process.argv.slice(2)];
+  process.exitCode = await runInTerminal(process.execPath, [playwright, ...args]);
 } catch (error) {
   fail(error);
 }

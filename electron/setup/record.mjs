@@ -1,4 +1,7 @@
-/** `npm run record`: stages troubles in real labs, and renews the recordings of those that pass. */
+/**
+ * `npm run record`: stages each trouble of the named recipes in a real lab, and renews its recording of observations if
+ * the test passes.
+ */
 import { readOptions, refuse } from './options.mjs';
 import { runResumable } from './resumable-run.mjs';
 import { recipeSuites } from './suites.mjs';

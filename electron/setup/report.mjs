@@ -3,16 +3,16 @@ import { readFileSync } from 'node:fs';
 /**
  * @typedef {{ name: string; text: string }} Failure
  * @typedef {object} FileResult the result of a test file
- * @property {string} file absolute
+ * @property {string} file an absolute path
  * @property {number} seconds
- * @property {number} passed tests
- * @property {number} failed as many as `failures`
- * @property {number} skipped tests
+ * @property {number} passed the number of passed tests
+ * @property {number} failed the length of `failures`
+ * @property {number} skipped the number of skipped tests
  * @property {Failure[]} failures
  * @property {{ name: string; reason: string }[]} skips the skipped tests. The reason is empty if a test gave none
- * @property {Failure[]} [once] tests that failed only in the first of two runs
+ * @property {Failure[]} [once] flaky tests, which failed only in the first of two runs
  * @typedef {{ files: FileResult[]; outside: Failure[]; checks?: number }} Report `outside`: failures that belong to no
- *   file, e.g. of a build; `checks`: number of passed checks that belong to no file
+ *   file, e.g. of a build; `checks`: the number of passed checks that belong to no file
  */
 
 /**

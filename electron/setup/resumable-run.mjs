@@ -8,8 +8,9 @@ import { namesOf } from './test-choice.mjs';
 import { runTests } from './test-run.mjs';
 
 /**
- * The parts that the user has named. With `--list`, prints the names of all parts as JSON and exits.
- * @param {string} script its name in package.json
+ * Returns the names of the test parts on the command line. With `--list`, prints the names of all parts as JSON and
+ * exits.
+ * @param {string} script the script's name in package.json
  * @param {readonly import('./suites.mjs').Suite[]} suites
  */
 export function readParts(script, suites) {
@@ -24,22 +25,23 @@ Parts: ${namesOf(suites).join(', ')}`;
 }
 
 /**
- * Runs parts of the long tests. Until a run is green, the same command on the same sources leaves out what has passed.
- * @param {string} name of the command
+ * Runs parts of the long tests, and records passes in a journal. Until a run has passed completely, the same command on
+ * the same sources skips what has already passed.
+ * @param {string} name identifies the command in the journal's file name
  * @param {readonly import('./suites.mjs').Suite[]} suites
- * @param {readonly string[]} words the arguments of the user
+ * @param {readonly string[]} args the user's arguments
  */
-export async function runResumable(name, suites, words) {
+export async function runResumable(name, suites, args) {
   const key = [name, sourcesHash(root), process.env['TEST_SEED'] ?? []].flat().join('-');
-  // Not in `test/output`, which every run empties.
+  // The journal is not in `test/output`, because every run empties that folder.
   const journal = join(root, 'node_modules', '.cache', 'test-journals', encodeURIComponent(key));
   process.env['TEST_JOURNAL'] = journal;
-  const isOpen = (file) => !hasPassed(entryOf(join(root, file)));
-  const done = suites.flatMap(({ files = [] }) => files).filter((file) => !isOpen(file));
-  if (done.length > 0)
-    say(`Resuming without ${done.length} files that have passed. To start again, remove ${journal}.`);
-  const open = suites.map((suite) => ({ ...suite, files: suite.files?.filter(isOpen) }));
-  await runTests(open, words, 'part');
+  const isPending = (file) => !hasPassed(entryOf(join(root, file)));
+  const passedFiles = suites.flatMap(({ files = [] }) => files).filter((file) => !isPending(file));
+  if (passedFiles.length > 0)
+    say(`Resuming without ${passedFiles.length} files that have passed. To start again, remove ${journal}.`);
+  const pendingSuites = suites.map((suite) => ({ ...suite, files: suite.files?.filter(isPending) }));
+  await runTests(pendingSuites, args, 'part');
   if (process.exitCode === 0) rmSync(journal, { force: true });
   else say('The same command continues with what has not passed.');
 }

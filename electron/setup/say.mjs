@@ -34,7 +34,7 @@ export class SetupError extends Error {
   }
 }
 
-/** Prints the message of a SetupError and ends the process. Throws any other error again. */
+/** Prints the message and fix of a SetupError, and exits the process. Rethrows any other error. */
 export function fail(error) {
   if (error instanceof SetupError) {
     say(`\n${error.message}`);
@@ -45,7 +45,8 @@ export function fail(error) {
 }
 
 /**
- * Runs a program and shows its output only if it fails.
+ * Runs a program without showing its output. Resolves to the end of the output, or rejects with a SetupError that
+ * includes it.
  * @param {string} command
  * @param {readonly string[]} args
  * @param {import('node:child_process').SpawnOptions} options
@@ -54,9 +55,9 @@ export function runQuietly(command, args, options = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
     let output = '';
-    const keep = (data) => (output = (output + data).slice(-16_000));
-    child.stdout.on('data', keep);
-    child.stderr.on('data', keep);
+    const collect = (data) => (output = (output + data).slice(-16_000));
+    child.stdout.on('data', collect);
+    child.stderr.on('data', collect);
     child.on('error', reject);
     child.on('close', (code, signal) => {
       if (code === 0) resolve(output);
@@ -69,24 +70,25 @@ export function runQuietly(command, args, options = {}) {
 }
 
 /**
- * Options for a program that cleans up at its first signal and ends at its second. In a process group of its own, it
- * gets a Ctrl+C only from {@link untilClosed}. On Windows, this would open another console.
+ * Spawn options for a program that cleans up at its first signal and exits at once at its second. In its own process
+ * group it gets a Ctrl+C only once, forwarded by {@link untilClosed}. Not used on Windows, where `detached` would open
+ * another console.
  */
 export const ownGroup = { detached: process.platform !== 'win32' };
 
-/** Runs a program in this terminal. Resolves to its exit code, 143 if it was ended by a signal. */
+/** Runs a program in this terminal. Resolves to its exit code, or 143 if it was killed by a signal. */
 export function runInTerminal(command, args, options = {}) {
   return untilClosed(spawn(command, args, { stdio: 'inherit', ...options }));
 }
 
 /**
- * As {@link runInTerminal}, but returns its stdout instead of showing it.
- * @param {{ cwd?: string; input?: Buffer | null }} options `input` is for its stdin
+ * Runs a program like {@link runInTerminal}, but returns its stdout instead of showing it.
+ * @param {{ cwd?: string; input?: Buffer | null }} options `input` is written to its stdin
  * @returns {Promise<{ code: number; stdout: string }>}
  */
 export async function runForOutput(command, args, { cwd, input } = {}) {
   const child = spawn(command, args, { ...ownGroup, cwd, stdio: [input ? 'pipe' : 'inherit', 'pipe', 'inherit'] });
-  // If it ends before it has read everything, its exit code says so.
+  // A write error is ignored: if the program exits before it has read everything, its exit code reports the failure.
   child.stdin?.on('error', () => undefined).end(input);
   let stdout = '';
   child.stdout.setEncoding('utf8').on('data', (text) => (stdout += text));
@@ -94,8 +96,8 @@ export async function runForOutput(command, args, { cwd, input } = {}) {
 }
 
 /**
- * Passes SIGINT, SIGTERM and SIGHUP on to a program until it has ended. Resolves to its exit code, 143 if it was ended
- * by a signal.
+ * Waits for a child process to exit, and meanwhile forwards SIGINT, SIGTERM and SIGHUP to it. Resolves to its exit
+ * code, or 143 if it was killed by a signal.
  * @param {import('node:child_process').ChildProcess} child
  * @returns {Promise<number>}
  */

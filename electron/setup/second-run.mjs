@@ -1,32 +1,39 @@
-/** The first line identifies a failure. The rest, e.g. the stack trace, differs each time. */
+/** Returns the first line of a failure, which identifies it. The rest, e.g. the stack trace, differs each time. */
 const firstLine = (text) => text.split('\n', 1)[0];
 
 /**
- * The report of a suite after one of its failed files ran again. The second run counts. Failures that occurred only in
- * the first run are kept as `once`.
+ * Merges the rerun of one failed test file into its suite's report. The second run's result counts. Failures that
+ * occurred only in the first run are kept in `once`, as flaky.
  * @param {import('./report.mjs').Report} first
- * @param {string} file that failed
+ * @param {string} file the file that failed and ran again
  * @param {import('./report.mjs').Report} second
  * @returns {import('./report.mjs').Report}
  */
 export function withSecondRun(first, file, second) {
-  const before = first.files.find((one) => one.file === file);
-  const now = second.files.find((one) => one.file === file);
-  // The second run ended before its tests, so the first result stays.
-  if (now === undefined || second.outside.length > 0 || now.passed + now.failed === 0) {
-    const said = second.outside.map(({ text }) => text).join('\n') || 'It ran no test.';
-    const failures = before.failures.map(({ name, text }) => ({ name, text: `${text}\n\nThe second run: ${said}` }));
-    return { ...first, files: first.files.map((one) => (one === before ? { ...one, failures } : one)) };
+  const firstResult = first.files.find((one) => one.file === file);
+  const secondResult = second.files.find((one) => one.file === file);
+  // The second run failed outside its tests or ran none, so the first result stands.
+  if (secondResult === undefined || second.outside.length > 0 || secondResult.passed + secondResult.failed === 0) {
+    const secondRunError = second.outside.map(({ text }) => text).join('\n') || 'It ran no test.';
+    const failures = firstResult.failures.map(({ name, text }) => ({
+      name,
+      text: `${text}\n\nThe second run: ${secondRunError}`,
+    }));
+    return { ...first, files: first.files.map((one) => (one === firstResult ? { ...one, failures } : one)) };
   }
-  const failures = now.failures.map(({ name, text }) => {
-    const earlier = before.failures.find((failure) => failure.name === name);
-    const isOther = earlier !== undefined && firstLine(earlier.text) !== firstLine(text);
-    return { name, text: isOther ? `${text}\n\nThe first time:\n${earlier.text}` : text };
+  const failures = secondResult.failures.map(({ name, text }) => {
+    const earlier = firstResult.failures.find((failure) => failure.name === name);
+    const failedDifferently = earlier !== undefined && firstLine(earlier.text) !== firstLine(text);
+    return { name, text: failedDifferently ? `${text}\n\nThe first time:\n${earlier.text}` : text };
   });
-  const once = before.failures.filter(({ name }) => !now.failures.some((failure) => failure.name === name));
+  const once = firstResult.failures.filter(
+    ({ name }) => !secondResult.failures.some((failure) => failure.name === name),
+  );
   return {
     ...first,
     // Keep the duration of the first run, to make it comparable with the other files.
-    files: first.files.map((one) => (one === before ? { ...now, seconds: before.seconds, failures, once } : one)),
+    files: first.files.map((one) =>
+      one === firstResult ? { ...secondResult, seconds: firstResult.seconds, failures, once } : one,
+    ),
   };
 }

@@ -10,18 +10,22 @@ import { isAgreed } from './permission.mjs';
 import { runInTerminal, say, SetupError, step } from './say.mjs';
 import { browserPackage, ensureOtherBrowser, usesBrowserPackage } from './test-browser.mjs';
 
-/** Top folder of the project. */
+/** The project's top folder. */
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
-/** @type {Promise<Buffer | null> | null} */
+/**
+ * The base image work that began while the app was being built (see `early-base.mjs`). @type {Promise<Buffer | null> |
+ * null}
+ */
 let earlyBase = null;
 
 /**
- * Sets up everything except the images: node modules, build, container engine. Parts that are already there take no
- * time. On a machine without any engine, Docker is installed at the same time as the node modules.
+ * Sets up everything except the images: node modules, the build and a container engine. Parts that are already there
+ * take no time. On a machine without any engine, Docker is installed in parallel with the node modules.
  * @param {object} options
  * @param {readonly string[]} [options.packages] Debian packages, e.g. for the tests
  * @param {'docker' | 'any'} [options.engine]
- * @param {boolean} [options.getsBase] whether {@link setUpBaseImage} follows, so that its work can begin early
+ * @param {boolean} [options.getsBase] whether the caller will call {@link setUpBaseImage}, so that its work can begin
+ *   early
  * @param {readonly string[]} [options.later] parts of the build that the caller builds itself
  * @throws SetupError with the fix
  */
@@ -30,9 +34,9 @@ export async function setUp({ packages = [], engine = 'any', getsBase = false, l
   prepareEnvironment();
   say('Setting up');
   const cli = join(root, 'dist', 'cli.js');
-  const otherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
-  const wanted = packages.filter((name) => !otherBrowser || name !== browserPackage);
-  const installing = needsDocker() ? (await askToInstallDocker(wanted))() : null;
+  const needsOtherBrowser = packages.includes(browserPackage) && !usesBrowserPackage();
+  const debianPackages = packages.filter((name) => !needsOtherBrowser || name !== browserPackage);
+  const installing = needsDocker() ? (await askToInstallDocker(debianPackages))() : null;
   if (getsBase && installing !== null) earlyBase = installing.then(beginBaseImage, () => null);
   const installed = Promise.allSettled([installing]);
   try {
@@ -40,22 +44,22 @@ export async function setUp({ packages = [], engine = 'any', getsBase = false, l
     const { ensureBuild } = await import('./build.mjs');
     await step('build', () => ensureBuild(undefined, later));
   } catch (error) {
-    // Ending now would interrupt dpkg.
+    // Wait for the Docker installation, since exiting now would interrupt dpkg.
     await installed;
     throw error;
   }
   await step('container engine', async () =>
     installing === null ? ensureEngine(cli, engine) : `${await installing}, ${await waitForDocker(cli)}`,
   );
-  if (wanted.length > 0) await step('Debian packages', () => ensurePackages(wanted));
-  if (otherBrowser) await step('browser', () => ensureOtherBrowser(root));
+  if (debianPackages.length > 0) await step('Debian packages', () => ensurePackages(debianPackages));
+  if (needsOtherBrowser) await step('browser', () => ensureOtherBrowser(root));
 }
 
-/** For this process and the programs that it starts. */
+/** Sets the environment variables that this process and the programs that it starts need. */
 function prepareEnvironment() {
   if (isAgreed()) process.env.npm_config_yes = 'true';
   if (process.platform !== 'linux') return;
-  // Debian has dockerd there, and only root has these folders on the PATH.
+  // Debian installs dockerd in these folders, which only root has on the PATH.
   const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/sbin'];
   process.env.PATH = [...new Set(folders)].filter(Boolean).join(delimiter);
 }
@@ -71,13 +75,13 @@ export async function setUpBaseImage() {
 
 /**
  * Builds the missing node images.
- * @param {readonly string[]} which their folders in `resources/images`; by default those of all recipes. `--next`: also
- *   those to which nodes can be upgraded
+ * @param {readonly string[]} images their folders in `resources/images`; by default those of all recipes. `--next` adds
+ *   the images to which nodes can be upgraded
  * @throws SetupError
  */
-export async function setUpImages(which = []) {
+export async function setUpImages(images = []) {
   await ensureBaseImage(root);
   say('  node images');
-  const code = await runInTerminal(process.execPath, [join(root, 'dist', 'prepare.js'), ...which]);
+  const code = await runInTerminal(process.execPath, [join(root, 'dist', 'prepare.js'), ...images]);
   if (code !== 0) throw new SetupError('The node images could not be built. See the error above.', '', code);
 }

@@ -2,32 +2,37 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-const skipped = new Set(['node_modules', 'dist', 'output', 'release', '.git']);
+const skippedFolders = new Set(['node_modules', 'dist', 'output', 'release', '.git']);
 
-function* files(path) {
+function* describeFiles(path) {
   const entry = statSync(path, { throwIfNoEntry: false });
   if (entry === undefined) return;
   if (!entry.isDirectory()) {
     yield `${path} ${entry.size} ${entry.mtimeMs}`;
     return;
   }
-  for (const name of readdirSync(path).sort()) if (!skipped.has(name)) yield* files(join(path, name));
+  for (const name of readdirSync(path).sort()) if (!skippedFolders.has(name)) yield* describeFiles(join(path, name));
 }
 
-/** A hash that changes when a file below these paths is added, removed or modified. */
+/**
+ * Returns a hash that changes when a file below these paths is added, removed or modified. The build compares it with a
+ * stamp file to skip work.
+ */
 export function fingerprint(paths) {
   const hash = createHash('sha256');
-  for (const path of paths) for (const line of files(path)) hash.update(`${line}\n`);
+  for (const path of paths) for (const line of describeFiles(path)) hash.update(`${line}\n`);
   return hash.digest('hex');
 }
 
-/** Whether all `outputs` exist and were built with this fingerprint. */
-export function isFresh(stamp, print, outputs) {
-  return existsSync(stamp) && readFileSync(stamp, 'utf8') === print && outputs.every((path) => existsSync(path));
+/** Whether all `outputs` exist, and the stamp file says that they were built from sources with this fingerprint. */
+export function isFresh(stamp, sourceFingerprint, outputs) {
+  return (
+    existsSync(stamp) && readFileSync(stamp, 'utf8') === sourceFingerprint && outputs.every((path) => existsSync(path))
+  );
 }
 
-/** Remembers that the outputs were built with this fingerprint. */
-export function writeStamp(stamp, print) {
+/** Writes the stamp file, which records that the outputs were built from sources with this fingerprint. */
+export function writeStamp(stamp, sourceFingerprint) {
   mkdirSync(dirname(stamp), { recursive: true });
-  writeFileSync(stamp, print);
+  writeFileSync(stamp, sourceFingerprint);
 }

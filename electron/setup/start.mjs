@@ -1,6 +1,7 @@
 /**
- * `npm start`: sets up, then opens the app: in Electron if that can run here, else in the browser. The app then builds
- * the missing node images in the background. `npm start deploy RECIPE` deploys a lab instead, and prints its state.
+ * `npm start`: runs the set-up, then opens the app in Electron if that can run here, and otherwise in the browser. The
+ * app then builds the missing node images in the background. `npm start deploy RECIPE` deploys a lab instead, and
+ * prints its state.
  */
 import { join } from 'node:path';
 import { runInBrowser } from './browser.mjs';
@@ -12,19 +13,26 @@ import { electronBinary, fetchElectron, hasDisplay, runWindow, sandboxProblem } 
 
 const usage = 'npm start [--yes] [-- --port N], or npm start [--yes] -- deploy RECIPE|FILE [OPTION…]';
 
-/** Before a `--`, npm takes any option for itself, and passes it on only as a variable. */
-const takenByNpm = () =>
+/**
+ * Finds an option that the user put before `--`. npm consumes such options, and passes them on only as environment
+ * variables.
+ */
+const findOptionTakenByNpm = () =>
   ['name', 'nodes', 'memory', 'set', 'set_file', 'on', 'vm', 'replace', 'keep', 'port'].find(
     (option) => `npm_config_${option}` in process.env,
   );
 
-/** @param {readonly string[]} args none, or `--port N`, which asks for the browser */
+/**
+ * Opens the app in a window or in the browser, and resolves to its exit code.
+ * @param {readonly string[]} args none, or `--port N`, which selects the browser
+ */
 async function openApp(args) {
   const wantsWindow = hasDisplay() && args.length === 0;
   const fetching = wantsWindow && electronBinary(root) === null ? fetchElectron(root) : null;
   await setUpBaseImage().catch((error) => {
     if (!(error instanceof SetupError) || error.exitCode === 130) throw error;
-    // Existing labs work without it, and the cards of the recipes show the details.
+    // A missing base image is not fatal: existing labs work without it, and the recipe cards in the app show the
+    // details.
     say(`    ${error.message.split('\n')[0]}\n    → ${error.fix}`);
   });
   process.env.QUORATE_MAKE_IMAGES = 'yes';
@@ -42,49 +50,52 @@ async function openApp(args) {
   return runInBrowser(root, args, hasDisplay());
 }
 
-/** @param {readonly string[]} words of `quorate deploy` */
-async function deploy(words) {
+/**
+ * Deploys a lab, and builds the renderer at the same time.
+ * @param {readonly string[]} args the arguments of `quorate deploy`
+ */
+async function deploy(args) {
   await setUpBaseImage();
-  // A deploy needs no page, and the build of its node image leaves a processor free.
-  const page = ensureBuild();
-  const [code] = await Promise.all([deployAndInspect(words), Promise.allSettled([page])]);
-  await page;
+  // A deploy does not need the renderer, and building its node image leaves a processor free for that build.
+  const rendererBuild = ensureBuild();
+  const [code] = await Promise.all([deployAndInspect(args), Promise.allSettled([rendererBuild])]);
+  await rendererBuild;
   return code;
 }
 
 try {
-  const words = process.argv.slice(2).filter((word) => !yesFlags.includes(word));
-  const deploys = words[0] === 'deploy' && words.length > 1;
-  if (takenByNpm() !== undefined)
+  const args = process.argv.slice(2).filter((arg) => !yesFlags.includes(arg));
+  const deploys = args[0] === 'deploy' && args.length > 1;
+  if (findOptionTakenByNpm() !== undefined)
     throw new SetupError(
-      `npm has kept --${takenByNpm()} for itself. Nothing was changed.`,
+      `npm has kept --${findOptionTakenByNpm()} for itself. Nothing was changed.`,
       `Put -- before the options: ${usage}`,
       2,
     );
-  if (!deploys && !/^(--port[ =]\d+)?$/.test(words.join(' ')))
-    throw new SetupError(`Cannot start with "${words.join(' ')}". Nothing was changed.`, usage, 2);
+  if (!deploys && !/^(--port[ =]\d+)?$/.test(args.join(' ')))
+    throw new SetupError(`Cannot start with "${args.join(' ')}". Nothing was changed.`, usage, 2);
   await setUp({ getsBase: true, later: deploys ? ['renderer'] : [] });
-  process.exitCode = await (deploys ? deploy(words.slice(1)) : openApp(words));
+  process.exitCode = await (deploys ? deploy(args.slice(1)) : openApp(args));
 } catch (error) {
   fail(error);
 }
 
 /**
  * Runs `quorate deploy`, then `quorate inspect` for the new lab. Resolves to the exit code of the first one that fails.
- * @param {readonly string[]} words of `quorate deploy`. `--json` is for the state
+ * @param {readonly string[]} args the arguments of `quorate deploy`. `--json` is passed to `inspect` instead
  */
-async function deployAndInspect(words) {
+async function deployAndInspect(args) {
   const cli = join(root, 'dist', 'cli.js');
-  // npm runs scripts in the top folder, but the path of a lab file is meant from where the user is.
+  // npm runs scripts in the top folder, but the path of a lab file is relative to the user's directory.
   const options = { cwd: process.env.INIT_CWD };
-  const json = words.filter((word) => word === '--json');
+  const json = args.filter((arg) => arg === '--json');
   const { code, stdout } = await runForOutput(
     process.execPath,
-    [cli, 'deploy', ...words.filter((word) => word !== '--json')],
+    [cli, 'deploy', ...args.filter((arg) => arg !== '--json')],
     options,
   );
   const lab = /^(\S+)\n$/.exec(stdout)?.[1];
-  // E.g. the text of `--help`.
+  // Output that is not a lab's name, e.g. the text of `--help`, is passed through.
   if (lab === undefined) process.stdout.write(stdout);
   if (code !== 0 || lab === undefined) return code;
   say('In this clone, `npm run -s quorate --` is the command `quorate`.\n');

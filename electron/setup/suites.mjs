@@ -2,97 +2,99 @@ import { join, relative } from 'node:path';
 import { root } from './setup.mjs';
 import { casesOf, everyCommit, filesMatching, filesOf, longParts, parts, wordsOf } from './test-parts.mjs';
 
-/** Folder for reports, screenshots and traces of the tests. */
+/** The folder for the reports, screenshots and traces of the tests. */
 export const output = join(root, 'test', 'output');
 
 /**
  * @typedef {object} Run how to run a suite
- * @property {string[]} command program and arguments
+ * @property {string[]} command the program and its arguments
  * @property {Record<string, string>} [environment]
- * @property {string} [report] path of the report that it writes
+ * @property {string} [report] the path of the report that it writes
  *
- * @typedef {object} Manner what Vitest gets for a whole suite
+ * @typedef {object} VitestOptions the flags and environment that Vitest gets for a whole suite
  * @property {string[]} [flags]
  * @property {Record<string, string>} [environment]
  *
- * @typedef {object} Suite
- * @property {string} name by which it is chosen. A part that needs both test runners is two suites with one name
- * @property {string[]} [files] its test files, if they are not all of its projects
- * @property {(label: string, files?: string[], again?: string) => Run} run how to run these, or one file once more;
- *   `label` is the name of its output
- * @property {boolean} [beside] has no time limits, so it runs beside the other suites with the processor time that they
- *   leave
- * @property {string} [queue] the chosen suites with this name run as one, so that no worker is idle between them
- * @property {boolean} [retry] files that failed run once more, since they test real containers or a real browser
- * @property {string[]} [packages] of Debian
- * @property {string[] | 'all'} [images] folders of node images. Only set if it needs a container engine
+ * @typedef {object} Suite one run of a test runner or a linter
+ * @property {string} name the name by which users select it. A part that needs both test runners is two suites with one
+ *   name
+ * @property {string[]} [files] its test files, if it does not run all files of its projects
+ * @property {(label: string, files?: string[], again?: string) => Run} run builds the command for `files`, or for a
+ *   rerun of the file `again`; `label` names its output
+ * @property {boolean} [beside] whether it has no timeouts, and so runs at low priority in parallel with the other
+ *   suites
+ * @property {string} [queue] selected suites with the same queue run as one, so that no worker is idle between them
+ * @property {boolean} [retry] whether failed files run once more, since they test real containers or a real browser
+ * @property {string[]} [packages] the Debian packages that it needs
+ * @property {string[] | 'all'} [images] the folders of the node images that it needs. Only set if it needs a container
+ *   engine
  */
 
-const browser = ['chromium-headless-shell', 'fonts-dejavu-core'];
+const browserPackages = ['chromium-headless-shell', 'fonts-dejavu-core'];
 const scriptCheckers = ['shellcheck', 'perl'];
 
 /**
- * How the labs of `npm test` run. Loading the backend again for each file would take a tenth of the time. The labs are
- * small and mostly wait, so three fit on two processors.
- * @type {Manner}
+ * The Vitest options for the lab tests of `npm test`. Loading the backend again for each file would take a tenth of the
+ * time. The labs are small and mostly wait, so three fit on two processors.
+ * @type {VitestOptions}
  */
-const quickly = { flags: ['--no-isolate'], environment: { VITEST_MAX_WORKERS: '3' } };
+const quickLabOptions = { flags: ['--no-isolate'], environment: { VITEST_MAX_WORKERS: '3' } };
 
-/** The suites of `npm test`, in the order in which they start. @returns {Suite[]} */
+/** Returns the suites of `npm test`, in the order in which they start. @returns {Suite[]} */
 export const testSuites = () => [
-  { name: 'unit', packages: ['qemu-utils', ...browser, ...scriptCheckers], run: vitest(['unit']) },
+  { name: 'unit', packages: ['qemu-utils', ...browserPackages, ...scriptCheckers], run: vitest(['unit']) },
   // TypeScript 7 is seven times as fast. Version 6, which also has a `tsc`, is needed by ESLint and svelte-check.
-  check('types', '../@typescript/native/bin/tsc -b'),
-  check('format', 'oxfmt --check'),
-  check('lint', 'oxlint --deny-warnings'),
-  check('screen lint', 'eslint renderer/**/*.svelte{,.ts} --config test/lint/eslint.config.js --max-warnings 0'),
-  ownCheck('promises'),
-  { ...ownCheck('scripts'), packages: scriptCheckers },
-  check(
+  toolCheck('types', '../@typescript/native/bin/tsc -b'),
+  toolCheck('format', 'oxfmt --check'),
+  toolCheck('lint', 'oxlint --deny-warnings'),
+  toolCheck('screen lint', 'eslint renderer/**/*.svelte{,.ts} --config test/lint/eslint.config.js --max-warnings 0'),
+  projectCheck('promises'),
+  { ...projectCheck('scripts'), packages: scriptCheckers },
+  toolCheck(
     'screen types',
     'svelte-check --tsconfig renderer/tsconfig.json --tsgo-experimental-api --fail-on-warnings --output human',
   ),
-  { name: 'screens', retry: true, packages: browser, run: playwright(['screens']) },
-  ...suitesOf(everyCommit, filesOf(everyCommit, root), {
+  { name: 'screens', retry: true, packages: browserPackages, run: playwright(['screens']) },
+  ...buildPartSuites(everyCommit, filesOf(everyCommit, root), {
     backendName: 'engine',
     browserName: 'end to end',
-    ...quickly,
+    ...quickLabOptions,
   }),
 ];
 
-/** The suites of `npm run test:all`. @returns {Suite[]} */
+/** Returns the suites of `npm run test:all`. @returns {Suite[]} */
 export const partSuites = () => [
-  ...parts.flatMap((part) => suitesOf(part, filesOf(part, root))),
-  { name: 'layout', retry: true, packages: browser, run: playwright(['slow-screens']) },
+  ...parts.flatMap((part) => buildPartSuites(part, filesOf(part, root))),
+  { name: 'layout', retry: true, packages: browserPackages, run: playwright(['slow-screens']) },
 ];
 
-/** The suites of `npm run test:long`. @returns {Suite[]} */
+/** Returns the suites of `npm run test:long`. @returns {Suite[]} */
 export const longSuites = () =>
   longParts
-    .flatMap((part) => suitesOf(part, filesMatching(part, root)))
+    .flatMap((part) => buildPartSuites(part, filesMatching(part, root)))
     .map((suite) => ({ ...suite, queue: suite.files.some(isSpec) ? 'browser' : 'labs' }));
 
-/** Playwright runs these files, and Vitest the others. @param {string} file */
+/** Whether Playwright runs this file. Vitest runs the others. @param {string} file */
 const isSpec = (file) => file.endsWith('.spec.ts');
 
 /**
- * The cases of these recipes as one suite, so that two of them run at a time.
+ * Returns the trouble cases of these recipes as one suite, so that two of them run at a time.
  * @param {readonly string[]} names
  * @returns {Suite[]}
  */
 export function recipeSuites(names) {
   const part = casesOf(names);
-  return suitesOf({ ...part, name: 'troubles' }, filesMatching(part, root));
+  return buildPartSuites({ ...part, name: 'troubles' }, filesMatching(part, root));
 }
 
 /**
- * A suite for each test runner that has files in this part.
+ * Builds a suite for each test runner that has files in this part.
  * @param {import('./test-parts.mjs').Part} part
  * @param {string[]} files
- * @param {Manner & { backendName?: string; browserName?: string }} [options]
+ * @param {VitestOptions & { backendName?: string; browserName?: string }} [options]
  * @returns {Suite[]}
  */
-function suitesOf(part, files, { backendName = part.name, browserName = part.name, ...manner } = {}) {
+function buildPartSuites(part, files, { backendName = part.name, browserName = part.name, ...vitestOptions } = {}) {
   const specs = files.filter(isSpec);
   const tests = files.filter((file) => !specs.includes(file));
   const common = { retry: true, images: part.images === undefined ? 'all' : wordsOf(part.images) };
@@ -101,27 +103,30 @@ function suitesOf(part, files, { backendName = part.name, browserName = part.nam
     name: backendName,
     packages: wordsOf(part.packages),
     files: tests,
-    run: vitest(['engine', 'endurance'], manner),
+    run: vitest(['engine', 'endurance'], vitestOptions),
   };
   const pages = {
     ...common,
     name: browserName,
-    packages: browser,
+    packages: browserPackages,
     files: specs,
     run: playwright(['browser', 'electron']),
   };
   return [...(tests.length > 0 ? [backend] : []), ...(specs.length > 0 ? [pages] : [])];
 }
 
-/** With Node's usual 16 MiB for new objects, a fifth of ESLint's time goes into collecting garbage. */
+/**
+ * A larger young generation for linters. With Node's default of 16 MiB, a fifth of ESLint's time goes into garbage
+ * collection.
+ */
 const moreMemory = { NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --max-semi-space-size=128` };
 
-function check(name, line) {
-  return { name, beside: true, run: () => ({ command: split(line), environment: moreMemory }) };
+function toolCheck(name, line) {
+  return { name, beside: true, run: () => ({ command: toBinCommand(line), environment: moreMemory }) };
 }
 
-/** A check that is a program in `test/lint/`. @param {string} name @returns {Suite} */
-function ownCheck(name) {
+/** Builds the suite for one of the project's own checks in `test/lint/`. @param {string} name @returns {Suite} */
+function projectCheck(name) {
   return {
     name,
     beside: true,
@@ -129,35 +134,38 @@ function ownCheck(name) {
   };
 }
 
-/** @param {Manner} [manner] @returns {Suite['run']} */
+/** Builds the `run` function of a Vitest suite. @param {VitestOptions} [options] @returns {Suite['run']} */
 function vitest(projects, { flags = [], environment = {} } = {}) {
-  const line = [...split('vitest run --config test/vitest.config.ts'), ...projects.map((name) => `--project=${name}`)];
+  const line = [
+    ...toBinCommand('vitest run --config test/vitest.config.ts'),
+    ...projects.map((name) => `--project=${name}`),
+  ];
   return (label, files = [], again = undefined) =>
     again === undefined
-      ? reported(label, [...line, ...flags, ...files], environment)
-      : reported(label, [...line, relative(root, again)]);
+      ? withReport(label, [...line, ...flags, ...files], environment)
+      : withReport(label, [...line, relative(root, again)]);
 }
 
-/** @returns {Suite['run']} */
+/** Builds the `run` function of a Playwright suite. @returns {Suite['run']} */
 function playwright(projects) {
   const line = [
-    ...split('playwright test --config test/playwright.config.ts'),
+    ...toBinCommand('playwright test --config test/playwright.config.ts'),
     ...projects.map((name) => `--project=${name}`),
   ];
   return (label, files = [], again = undefined) => {
-    const some = again === undefined ? files : ['--workers=1', relative(root, again)];
+    const fileArgs = again === undefined ? files : ['--workers=1', relative(root, again)];
     // Playwright empties its output folder first, so each run gets its own.
-    return reported(label, [...line, `--output=${join(output, label)}`, ...some]);
+    return withReport(label, [...line, `--output=${join(output, label)}`, ...fileArgs]);
   };
 }
 
-/** @returns {Run} */
-function reported(label, command, environment = {}) {
+/** Adds the path of the JSON report to a command's environment. @returns {Run} */
+function withReport(label, command, environment = {}) {
   const report = join(output, `${label}.json`);
   return { command, environment: { ...environment, TEST_REPORT: report }, report };
 }
 
-function split(line) {
+function toBinCommand(line) {
   const [program, ...args] = line.split(' ');
   return [join(root, 'node_modules', '.bin', program), ...args];
 }

@@ -1,23 +1,23 @@
 import { relative } from 'node:path';
 
-/** Number of files listed as the slowest. */
-const slowest = 10;
-/** Lines of each failure that are repeated at the end. The full text is in the output of its suite. */
-const lines = 30;
+/** How many files are listed as the slowest. */
+const slowestFileCount = 10;
+/** How many lines of each failure are repeated at the end. The full text is in the output of its suite. */
+const maxFailureLines = 30;
 
 /**
  * @typedef {{ suite: string; report: import('./report.mjs').Report }} Result
  *
- * The summary of all suites.
+ * Builds the summary that is printed after all suites: the slowest files, and the skipped, flaky and failed tests.
  * @param {readonly Result[]} results
- * @param {string} root paths of files are relative to this folder
+ * @param {string} root file paths are shown relative to this folder
  * @returns {{ text: string; last: string; isGreen: boolean }} `last`: the last line, with the counts
  */
 export function summary(results, root) {
   const files = results.flatMap(({ suite, report }) =>
     report.files.map((one) => ({ ...one, suite, file: relative(root, one.file) })),
   );
-  const slow = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowest);
+  const slow = files.toSorted((a, b) => b.seconds - a.seconds).slice(0, slowestFileCount);
   const flaky = files.flatMap(({ file, once = [] }) => once.map((failure) => describeFailure(file, failure)));
   const failures = [
     ...results.flatMap(({ suite, report }) => report.outside.map((failure) => describeFailure(suite, failure))),
@@ -37,7 +37,7 @@ export function summary(results, root) {
   };
 }
 
-/** Number of passed, failed and skipped tests and checks of several suites. @param {readonly Result[]} results */
+/** Counts the passed, failed and skipped tests and checks of several suites. @param {readonly Result[]} results */
 export function countsOf(results) {
   const total = { passed: 0, failed: 0, skipped: 0 };
   for (const { report } of results) {
@@ -48,10 +48,13 @@ export function countsOf(results) {
   return total;
 }
 
-/** E.g. `12 passed, 0 failed, 1 skipped`. */
+/** Formats the counts, e.g. `12 passed, 0 failed, 1 skipped`. */
 export const describeCounts = ({ passed, failed, skipped }) => `${passed} passed, ${failed} failed, ${skipped} skipped`;
 
-/** A line for each reason in a file. Tests without a reason are named, since their titles may have one. */
+/**
+ * Formats a line for each skip reason in a file. Tests without a reason are listed by name, since their titles may give
+ * one.
+ */
 function describeSkips({ file, skips = [] }) {
   return [...new Set(skips.map(({ reason }) => reason))].flatMap((reason) => {
     const names = skips.filter((skip) => skip.reason === reason).map(({ name }) => name);
@@ -61,4 +64,4 @@ function describeSkips({ file, skips = [] }) {
 }
 
 const describeFailure = (where, { name, text }) =>
-  `${where} › ${name}\n${text.split('\n').slice(0, lines).join('\n')}\n`;
+  `${where} › ${name}\n${text.split('\n').slice(0, maxFailureLines).join('\n')}\n`;

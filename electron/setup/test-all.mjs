@@ -1,4 +1,4 @@
-/** `npm run test:all`: all tests that `npm test` leaves out. */
+/** `npm run test:all`: runs all tests that `npm test` leaves out. An interrupted run can be resumed. */
 import { readParts, runResumable } from './resumable-run.mjs';
 import { partSuites } from './suites.mjs';
 

@@ -5,17 +5,20 @@ import { systemFile } from './packages.mjs';
 import { askPermission } from './permission.mjs';
 import { runQuietly } from './say.mjs';
 
-/** The browser of the tests on Debian. */
+/** The Debian package of the browser that the tests use. */
 export const browserPackage = 'chromium-headless-shell';
 
-/** False on Ubuntu, whose Chromium is a snap, and if the user has named a browser. */
+/**
+ * Whether the tests use Debian's browser package. They do not on Ubuntu, whose Chromium is a snap, or if the user has
+ * set `QUORATE_CHROMIUM`.
+ */
 export const usesBrowserPackage = () =>
   !process.env.QUORATE_CHROMIUM && !/^ID(_LIKE)?=.*ubuntu/m.test(systemFile('/etc/os-release'));
 
 /**
- * Downloads Playwright's Chromium unless the user has named a browser, and names it for the tests in
- * `QUORATE_CHROMIUM`.
- * @param {string} root top folder of the project, with its node modules
+ * Provides a browser for the tests where Debian's package is not used: downloads Playwright's Chromium unless the user
+ * has named a browser, and sets `QUORATE_CHROMIUM` to it.
+ * @param {string} root the project's top folder, with its node modules
  * @throws SetupError
  */
 export async function ensureOtherBrowser(root) {

@@ -1,27 +1,27 @@
 /** @typedef {import('./suites.mjs').Suite} Suite */
 
-/** Read by `permission.mjs`. */
-const consent = ['--yes', '-y'];
+/** The flags that `permission.mjs` reads. They are not names of suites. */
+const yesFlags = ['--yes', '-y'];
 
-/** Without duplicates. @param {readonly Suite[]} suites */
+/** Lists the names of the suites, without duplicates. @param {readonly Suite[]} suites */
 export const namesOf = (suites) => [...new Set(suites.map(({ name }) => name))];
 
 /**
- * The suites that the arguments name, or all if they name none.
- * @param {readonly Suite[]} all
- * @param {readonly string[]} words
+ * Selects the test suites that the arguments name, or all if they name none.
+ * @param {readonly Suite[]} available
+ * @param {readonly string[]} args
  * @returns {{ chosen: Suite[]; unknown: string[] }}
  */
-export function choose(all, words) {
-  const wanted = words.filter((word) => !consent.includes(word));
+export function choose(available, args) {
+  const requestedNames = args.filter((arg) => !yesFlags.includes(arg));
   return {
-    chosen: all.filter(({ name }) => wanted.length === 0 || wanted.includes(name)),
-    unknown: wanted.filter((word) => !namesOf(all).includes(word)),
+    chosen: available.filter(({ name }) => requestedNames.length === 0 || requestedNames.includes(name)),
+    unknown: requestedNames.filter((arg) => !namesOf(available).includes(arg)),
   };
 }
 
 /**
- * What has to be set up for these suites.
+ * Collects what has to be set up for these suites.
  * @param {readonly Suite[]} suites
  * @returns {{ packages: string[]; images: string[]; allRecipes: boolean; makesLabs: boolean }} `allRecipes`: the images
  *   of all recipes are needed, too
@@ -36,7 +36,7 @@ export function needsOf(suites) {
 }
 
 /**
- * Replaces the suites of each queue by one that has all their files.
+ * Merges the suites of each queue into one suite that has all their files.
  * @param {readonly Suite[]} suites
  * @returns {Suite[]}
  */

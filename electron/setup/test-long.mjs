@@ -1,4 +1,7 @@
-/** `npm run test:long`: each distinct trouble, operation, engine and walkthrough once. */
+/**
+ * `npm run test:long`: tests each distinct trouble, operation, engine and walkthrough once. The seed of its random
+ * choices defaults to a hash of the sources, so that an interrupted run can be resumed.
+ */
 import { sourcesHash } from './journal.mjs';
 import { readParts, runResumable } from './resumable-run.mjs';
 import { say } from './say.mjs';

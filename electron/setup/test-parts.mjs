@@ -2,22 +2,22 @@ import { readdirSync } from 'node:fs';
 import { join, sep } from 'node:path';
 
 /**
- * @typedef {object} Part tests with real containers that run together
+ * @typedef {object} Part a named group of test files that use real containers and run together
  * @property {string} name
  * @property {string} files patterns for paths below `test/` without `.test.ts` or `.spec.ts`, separated by white space.
- *   `*` is any text
+ *   `*` matches any text
  * @property {string} [images] folders in `resources/images` or `resources/recipes` whose images are built beforehand.
- *   Without it, those of all built-in recipes
- * @property {string} [packages] Debian packages, apart from those for node images and the browser
+ *   The default is the images of all built-in recipes
+ * @property {string} [packages] the Debian packages that it needs, apart from those for node images and the browser
  */
 
 const podman = 'podman netavark aardvark-dns runc catatonit';
-/** The engines of `test/other-engines/` are unpacked from packages that are checked with it. */
+/** The keyring verifies the packages from which the engines of `test/other-engines/` are unpacked. */
 const keyring = 'debian-archive-keyring';
 const qemu = 'qemu-system-x86 qemu-utils';
 
 /**
- * What `npm test` runs on real containers, for every commit. Each file that is added here delays every run by half its
+ * The container tests that `npm test` runs for every commit. Each file that is added here delays every run by half its
  * duration.
  * @type {Part}
  */
@@ -44,11 +44,12 @@ const imagesByRecipe = {
   valkey: 'valkey',
 };
 
-/** The built-in and shipped recipes. */
+/** The names of the built-in and shipped recipes. */
 export const recipeNames = Object.keys(imagesByRecipe);
 
 /**
- * The cases of `quorate recipe test`: troubles, operations and the life of a lab.
+ * Builds the part that runs the cases of `quorate recipe test` for these recipes: troubles, operations and the life
+ * cycle of a lab.
  * @param {readonly string[]} recipes
  * @returns {Part}
  */
@@ -59,8 +60,8 @@ export const casesOf = (recipes) => ({
 });
 
 /**
- * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they only run a sample of what
- * repeats (`test/runner/sample.ts`).
+ * The parts of `npm run test:long`. Their files also belong to {@link parts}, but here they run only a sample of their
+ * repetitive cases (`test/runner/sample.ts`).
  * @type {readonly Part[]}
  */
 export const longParts = [
@@ -80,8 +81,8 @@ export const longParts = [
 ];
 
 /**
- * The parts of `npm run test:all`, each for a machine of its own. A file belongs to the first part that matches it, and
- * the last one takes all that are left.
+ * The parts of `npm run test:all`, each meant to run on a separate machine. A file belongs to the first part that
+ * matches it, and the last part takes all remaining files.
  * @type {readonly Part[]}
  */
 export const parts = [
@@ -155,7 +156,7 @@ export const parts = [
   { name: 'on-new-docker', files: 'endurance/on-new-docker', packages: keyring },
   { name: 'on-podman', files: 'endurance/on-podman', packages: keyring },
   { name: 'on-podman-rootless', files: 'endurance/on-podman-rootless', packages: keyring },
-  // It has to build its own images.
+  // This test has to build its own images.
   { name: 'fresh-machine', files: 'endurance/fresh-machine', images: '' },
   { name: 'walkthroughs', files: 'engine/walkthrough engine/terminal-commands endurance/walkthroughs endurance/jumps' },
   { name: 'challenges', files: 'engine/challenges e2e/challenge', images: 'postgres etcd node' },
@@ -167,28 +168,29 @@ export const parts = [
   { name: 'challenges-lxd', files: 'endurance/challenges-lxd endurance/challenges-incus', images: 'lxd incus' },
   { name: 'challenges-databases', files: 'endurance/challenges-*', images: 'postgres openattic etcd patroni valkey' },
   { name: 'careless', files: 'endurance/careless' },
-  // Each runs alone: one compares the images of the whole engine, and the other keeps both processors busy.
+  // Each of these two runs alone: one compares the images of the whole engine, and the other keeps both processors
+  // busy.
   { name: 'rounds', files: 'endurance/rounds', images: 'ovn lxd ovn-active-backup pacemaker' },
   { name: 'large-lab', files: 'endurance/large-lab', images: 'ovn' },
-  // These need no containers, but would add five minutes to every commit.
+  // The layout tests need no containers, but would add five minutes to every commit.
   { name: 'layout', files: 'e2e/layout-* e2e/shell-look', images: '' },
   { name: 'browser', files: 'e2e/*' },
   {
     name: 'backend',
     files: '*',
-    // An exported script cannot build its image.
+    // The images are built beforehand, because an exported deploy script cannot build its image.
     images: 'ovn microovn ovn-active-backup pacemaker haproxy lxd incus postgres openattic etcd patroni valkey',
     packages: `${podman} ${keyring}`,
   },
 ];
 
-/** The words of a list in a {@link Part}. @param {string} text */
+/** Splits a white-space-separated list of a {@link Part}. @param {string} text */
 export const wordsOf = (text = '') => text.split(/\s+/).filter((word) => word !== '');
 
 /**
- * All files with tests on real containers, e.g. `test/engine/contract.test.ts`. In `test/e2e/`, a `.test.ts` is a test
- * of a screen.
- * @param {string} root top folder of the project
+ * Lists all test files that use real containers, e.g. `test/engine/contract.test.ts`. In `test/e2e/` only `.spec.ts`
+ * files count, since a `.test.ts` there tests a screen.
+ * @param {string} root the project's top folder
  */
 export function containerTests(root) {
   const filesIn = (folder) =>
@@ -201,15 +203,23 @@ export function containerTests(root) {
     .toSorted();
 }
 
-/** @param {Part} part @param {string} path */
+/** Whether a test file matches the patterns of a part. @param {Part} part @param {string} path */
 const isMatch = ({ files }, path) =>
   new RegExp(`^test/(${wordsOf(files).join('|').replaceAll('*', '.*')})\\.(test|spec)\\.ts$`).test(path);
 
-/** The part that runs a file of {@link containerTests}. @param {string} path @returns {Part} */
+/** Returns the part that runs a file of {@link containerTests}. @param {string} path @returns {Part} */
 export const partOf = (path) => [everyCommit, ...parts].find((part) => isMatch(part, path));
 
-/** Also those that belong to another part. @param {Part} part @param {string} root */
+/**
+ * Lists the test files that match a part's patterns, including those that belong to an earlier part.
+ * @param {Part} part
+ * @param {string} root
+ */
 export const filesMatching = (part, root) => containerTests(root).filter((path) => isMatch(part, path));
 
-/** @param {Part} part @param {string} root */
+/**
+ * Lists the test files that belong to a part, because no earlier part matches them.
+ * @param {Part} part
+ * @param {string} root
+ */
 export const filesOf = (part, root) => filesMatching(part, root).filter((path) => partOf(path) === part);

@@ -12,32 +12,36 @@ import { choose, joinQueues, namesOf, needsOf } from './test-choice.mjs';
 import { readReport } from './report.mjs';
 import { entryOf, notePassed } from './journal.mjs';
 
-/** The report of a check that has no test files. It counts as one test. */
-const ofCheck = (failure, output) =>
+/** Builds the report of a check, such as a linter, which has no test files. It counts as one test. */
+const buildCheckReport = (failure, output) =>
   failure === null ? { files: [], outside: [], checks: 1 } : { files: [], outside: [{ name: failure, text: output }] };
 
 /**
- * Sets up what the chosen suites need, runs all of them even if one fails, prints the summary and sets the exit code.
- * The suites of tests run one at a time, the first ones while the node images are built, and their failed files run
- * once more at the end. The checks run beside them.
- * @param {readonly import('./suites.mjs').Suite[]} all
- * @param {readonly string[]} words the arguments of the user
- * @param {'suite' | 'part'} noun what they name
+ * The test runner behind `npm test` and the long test commands. Sets up what the selected suites need, runs all of them
+ * even if one fails, prints the summary and sets the exit code. Test suites run one at a time, those without containers
+ * while the node images are built, and their failed files run once more at the end. Checks such as linters run in
+ * parallel with them.
+ * @param {readonly import('./suites.mjs').Suite[]} available
+ * @param {readonly string[]} args the user's arguments
+ * @param {'suite' | 'part'} noun what the arguments name, for error messages
  */
-export async function runTests(all, words, noun) {
-  const { chosen: named, unknown } = choose(all, words);
+export async function runTests(available, args, noun) {
+  const { chosen: named, unknown } = choose(available, args);
   const chosen = named.filter(({ files }) => files?.length !== 0);
   if (unknown.length > 0) {
-    say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${namesOf(all).join('", "')}".`);
+    say(`Unknown ${noun} "${unknown.join('", "')}". Available: "${namesOf(available).join('", "')}".`);
     process.exit(2);
   }
   const needs = needsOf(chosen);
   await setUp({ packages: needs.packages, engine: 'docker' }).catch(fail);
   rmSync(output, { recursive: true, force: true });
   mkdirSync(output, { recursive: true });
-  const labsBefore = needs.makesLabs ? labs() : [];
+  const labsBefore = needs.makesLabs ? listLabNames() : [];
 
-  /** Set by Ctrl-C. Resolves when everything has ended. The signal can arrive twice: from the terminal and from npm. */
+  /**
+   * Set by Ctrl-C, to a promise that resolves when all programs have exited. The signal can arrive twice: from the
+   * terminal and from npm.
+   */
   let stopped = null;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (stopped ??= stopAll()));
 
@@ -46,10 +50,10 @@ export async function runTests(all, words, noun) {
     (error) => error,
   );
   /** @type {Map<import('./suites.mjs').Suite, import('./summary.mjs').Result>} */
-  const ran = new Map();
+  const resultsBySuite = new Map();
   const run = async (suite) => {
     const result = await runSuite(suite, suite.name);
-    if (result) ran.set(suite, result);
+    if (result) resultsBySuite.set(suite, result);
   };
 
   const checks = chosen.filter(({ beside }) => beside);
@@ -64,7 +68,7 @@ export async function runTests(all, words, noun) {
   }
   await checked;
 
-  for (const [suite, result] of ran) {
+  for (const [suite, result] of resultsBySuite) {
     for (const { file, failed } of result.report.files) {
       if (stopped || failed === 0 || !suite.retry) continue;
       const second = await runSuite(suite, `retry ${basename(file)}`, file);
@@ -73,14 +77,14 @@ export async function runTests(all, words, noun) {
   }
 
   await stopped;
-  const results = [...ran.values()];
+  const results = [...resultsBySuite.values()];
   const error = await imagesFailed;
   if (error && !stopped)
     results.push({ suite: 'node images', report: { files: [], outside: [{ name: 'set-up', text: error.message }] } });
-  const left = (needs.makesLabs ? labs() : []).filter((lab) => !labsBefore.includes(lab));
-  if (left.length > 0)
+  const leftoverLabs = (needs.makesLabs ? listLabNames() : []).filter((lab) => !labsBefore.includes(lab));
+  if (leftoverLabs.length > 0)
     say(
-      `\nLabs that appeared during the tests and still exist: ${left.join(', ')}. ` +
+      `\nLabs that appeared during the tests and still exist: ${leftoverLabs.join(', ')}. ` +
         'They may also be yours, or belong to another test run. If not, use `quorate destroy NAME`.',
     );
   const { text, last, isGreen } = summary(results, root);
@@ -90,14 +94,17 @@ export async function runTests(all, words, noun) {
   process.exitCode = isGreen && !stopped ? 0 : 1;
 }
 
-/** @param {ReturnType<typeof needsOf>} needs */
+/** Builds the node images that the suites need. @param {ReturnType<typeof needsOf>} needs */
 async function buildImages({ images, allRecipes }) {
   if (allRecipes) await setUpImages();
   if (images.length > 0) await setUpImages(images);
 }
 
-/** Names of all labs. An empty list without a container engine, since this is only used for comparisons. */
-function labs() {
+/**
+ * Lists the names of all labs, to detect those that the tests leave behind. Returns an empty list if there is no
+ * container engine.
+ */
+function listLabNames() {
   const { status, stdout } = spawnSync(process.execPath, [join(root, 'dist', 'cli.js'), 'list', '--json'], {
     encoding: 'utf8',
   });
@@ -107,8 +114,8 @@ function labs() {
 /**
  * Runs a suite, or one of its files once more, and prints the result.
  * @param {import('./suites.mjs').Suite} suite
- * @param {string} label for the output and for names of files
- * @param {string} [again] path of that file
+ * @param {string} label used in the output and in the names of report files
+ * @param {string} [again] the path of the file to run once more
  * @returns {Promise<import('./summary.mjs').Result | null>} null if it was stopped
  */
 async function runSuite(suite, label, again) {
@@ -125,7 +132,10 @@ async function runSuite(suite, label, again) {
   if (failure === 'stopped') return null;
   // A check prints its output in one piece, so that it is not mixed with that of the tests.
   if (suite.beside) say(`${title}${output && '\n'}${output.trimEnd()}`);
-  const result = { suite: suite.name, report: report ? readReport(report, failure) : ofCheck(failure, output) };
+  const result = {
+    suite: suite.name,
+    report: report ? readReport(report, failure) : buildCheckReport(failure, output),
+  };
   for (const { file, failed } of result.report.files)
     if (failed === 0 && result.report.outside.length === 0) notePassed(entryOf(file));
   say(`${label}: ${describeCounts(countsOf([result]))} (${((Date.now() - startedAt) / 1000).toFixed(1)} s)`);

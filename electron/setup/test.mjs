@@ -1,4 +1,4 @@
-/** `npm test [SUITE…]`: the checks and tests of every commit. */
+/** `npm test [SUITE…]`: runs the checks and tests that every commit must pass, or only the named suites. */
 import { testSuites } from './suites.mjs';
 import { runTests } from './test-run.mjs';
 

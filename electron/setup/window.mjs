@@ -1,6 +1,6 @@
 /**
- * Opens the app in Electron from a clone. Each function returns why that cannot work, as the end of a sentence, or
- * null.
+ * Opens the app in Electron from a git clone. Where that cannot work, the functions return the reason as the end of a
+ * sentence; null means no problem.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
@@ -12,82 +12,92 @@ import { runQuietly, untilClosed } from './say.mjs';
 export const hasDisplay = ({ env, platform } = process) =>
   platform === 'linux' ? Boolean(env.DISPLAY || env.WAYLAND_DISPLAY) : !env.SSH_CONNECTION;
 
-/** Path of Electron's binary; null if it is not there. @param {string} root top folder of the project */
+/**
+ * Returns the path of Electron's binary, or null if it is not installed.
+ * @param {string} root the project's top folder
+ */
 export function electronBinary(root) {
   const folder = join(root, 'node_modules', 'electron');
   const pathFile = join(folder, 'path.txt');
-  const other = process.env.ELECTRON_OVERRIDE_DIST_PATH;
-  // The installer writes this file last, so an interrupted download has none.
-  if (!existsSync(pathFile) && !other) return null;
+  const overrideFolder = process.env.ELECTRON_OVERRIDE_DIST_PATH;
+  // The installer writes `path.txt` last, so an interrupted download has none.
+  if (!existsSync(pathFile) && !overrideFolder) return null;
   const usualName = process.platform === 'win32' ? 'electron.exe' : 'electron';
-  const binary = join(other || join(folder, 'dist'), existsSync(pathFile) ? readFileSync(pathFile, 'utf8') : usualName);
+  const binary = join(
+    overrideFolder || join(folder, 'dist'),
+    existsSync(pathFile) ? readFileSync(pathFile, 'utf8') : usualName,
+  );
   return existsSync(binary) ? binary : null;
 }
 
 /**
- * Downloads Electron's binary with the installer of its package, which checks its hash and keeps it in the user's
+ * Downloads Electron's binary with the installer of its package, which checks its hash and stores it in the user's
  * cache.
  * @param {string} root
- * @param {number} limit ms
- * @returns {Promise<string | null>}
+ * @param {number} timeoutMs
+ * @returns {Promise<string | null>} why it failed, or null
  */
-export async function fetchElectron(root, limit = 300_000) {
+export async function fetchElectron(root, timeoutMs = 300_000) {
   if (electronBinary(root) !== null) return null;
   const installer = join(root, 'node_modules', 'electron', 'install.js');
-  const timeout = AbortSignal.timeout(limit);
+  const timeout = AbortSignal.timeout(timeoutMs);
   try {
     await runQuietly(process.execPath, [installer], { signal: timeout });
   } catch (error) {
-    const reason = timeout.aborted ? `it took more than ${limit / 1000} s` : /^\w*Error.*/m.exec(error.message)?.[0];
+    const reason = timeout.aborted
+      ? `it took more than ${timeoutMs / 1000} s`
+      : /^\w*Error.*/m.exec(error.message)?.[0];
     return `Electron could not be downloaded (${reason ?? 'run `npx install-electron` to see why'})`;
   }
   return electronBinary(root) === null ? "Electron's installer left no binary" : null;
 }
 
 /**
- * Chromium's sandbox needs user namespaces, which Ubuntu 24.04 restricts, or its helper with the setuid bit.
+ * Checks whether Chromium's sandbox can start. It needs either user namespaces, which Ubuntu 24.04 restricts, or its
+ * helper with the setuid bit.
  * @param {string} binary
- * @returns {string | null}
+ * @returns {string | null} why it cannot start, or null
  */
 export function sandboxProblem(binary) {
   if (process.platform !== 'linux' || isRoot()) return null;
   const helper = join(dirname(binary), 'chrome-sandbox');
   const file = statSync(helper, { throwIfNoEntry: false });
   if (file === undefined || (file.uid === 0 && (file.mode & 0o4000) !== 0)) return null;
-  // Without the program `unshare` there is no status, and Electron is tried.
+  // If `unshare` is not installed, the status is null, and Electron is simply tried.
   if (!spawnSync('unshare', ['-Ur', 'true'], { stdio: 'ignore' }).status) return null;
   const quoted = `'${helper.replaceAll("'", "'\\''")}'`;
   return `this system restricts Electron's sandbox (to allow it: sudo chown root ${quoted} && sudo chmod 4755 ${quoted})`;
 }
 
 /**
- * Runs the app until it ends.
+ * Runs the app in Electron until it exits.
  * @param {string} binary
  * @param {string} root
- * @param {number} startTime ms in which a failure means that Electron cannot run here
+ * @param {number} startupMs a failure within this time means that Electron cannot run here
  * @returns {Promise<{ code: number; problem: string | null }>}
  */
-export async function runWindow(binary, root, startTime = 10_000) {
-  // Terminals of editors that are built on Electron set it.
+export async function runWindow(binary, root, startupMs = 10_000) {
+  // The terminals of editors that are built on Electron set this variable, which would make Electron run as plain Node.
   const env = { ...process.env, ELECTRON_RUN_AS_NODE: undefined };
   // Chromium refuses to start its sandbox as root.
   const child = spawn(binary, [...(isRoot() ? ['--no-sandbox'] : []), root], {
     env,
     stdio: ['ignore', 'inherit', 'pipe'],
   });
-  /** What it has printed while it starts; null afterwards. @type {string | null} */
-  let early = '';
+  /** What Electron has written to stderr during start-up; null afterwards. @type {string | null} */
+  let startupOutput = '';
   child.stderr
     .setEncoding('utf8')
-    .on('data', (text) => (early === null ? process.stderr.write(text) : (early += text)));
+    .on('data', (text) => (startupOutput === null ? process.stderr.write(text) : (startupOutput += text)));
   const timer = setTimeout(() => {
-    process.stderr.write(early);
-    early = null;
-  }, startTime);
+    process.stderr.write(startupOutput);
+    startupOutput = null;
+  }, startupMs);
   try {
     const code = await untilClosed(child);
-    if (code === 0 || early === null || child.killed || child.signalCode === 'SIGINT') return { code, problem: null };
-    const lines = early.trim().split('\n');
+    if (code === 0 || startupOutput === null || child.killed || child.signalCode === 'SIGINT')
+      return { code, problem: null };
+    const lines = startupOutput.trim().split('\n');
     const reason = lines.find((line) => line.includes('FATAL')) ?? lines.at(-1);
     return { code, problem: `Electron ended at once (${reason || (child.signalCode ?? `exit code ${code}`)})` };
   } catch (error) {

@@ -5,6 +5,10 @@
   import Button from '../parts/button.svelte';
   import Notice from '../parts/notice.svelte';
 
+  /**
+   * A notice on the home page about a state file that is damaged, with a button that removes the file after
+   * confirmation.
+   */
   interface Props {
     file: DamagedFile;
   }

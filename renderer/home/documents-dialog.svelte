@@ -17,10 +17,14 @@
   import RichText from '../parts/rich-text.svelte';
   import { requestLike } from './redeploy.ts';
 
+  /**
+   * A dialog that shows the files that a lab was deployed with, e.g. the preseeds of LXD. The user can copy or save a
+   * file, or deploy a new lab from the files.
+   */
   interface Props {
     lab: string;
     recipe: RecipeCard;
-    /** Name of the file to show first. */
+    /** The name of the file to show first. */
     file?: string;
     onDeploy: (recipe: RecipeCard, asked: Partial<LabRequest>, lead: string) => void;
     onClose: () => void;
@@ -28,45 +32,51 @@
   let { lab, recipe, file, onDeploy, onClose }: Props = $props();
   const shell = getShell();
 
-  let made = $state.raw<LabDocuments | null>(null);
+  let labDocuments = $state.raw<LabDocuments | null>(null);
   let error = $state.raw<WireError | null>(null);
-  let chosen = $state(untrack(() => file ?? ''));
+  let selectedName = $state(untrack(() => file ?? ''));
 
   const title = $derived(recipe.documents?.title ?? '');
-  const shown = $derived(made?.documents.find(({ name }) => name === chosen) ?? made?.documents[0]);
+  const selectedDocument = $derived(
+    labDocuments?.documents.find(({ name }) => name === selectedName) ?? labDocuments?.documents[0],
+  );
   const groups = $derived(
     [
-      { title: words.documents.templates, documents: made?.documents.filter(({ node }) => node === null) ?? [] },
-      { title: words.documents.used, documents: made?.documents.filter(({ node }) => node !== null) ?? [] },
+      {
+        title: words.documents.templates,
+        documents: labDocuments?.documents.filter(({ node }) => node === null) ?? [],
+      },
+      { title: words.documents.used, documents: labDocuments?.documents.filter(({ node }) => node !== null) ?? [] },
     ].filter(({ documents }) => documents.length > 0),
   );
 
   $effect(() => {
     shell.client.call('lab.documents', { lab }).then(
-      (answer) => {
-        made = answer;
-        if (!answer.documents.some(({ name }) => name === chosen)) chosen = answer.documents[0]?.name ?? '';
+      (response) => {
+        labDocuments = response;
+        if (!response.documents.some(({ name }) => name === selectedName))
+          selectedName = response.documents[0]?.name ?? '';
       },
       (thrown: unknown) => (error = toWireError(thrown)),
     );
   });
 
-  function deploy(of: LabDocuments): void {
-    onDeploy(recipe, requestLike(recipe, of), words.documents.lead(title, lab));
+  function deploy(source: LabDocuments): void {
+    onDeploy(recipe, requestLike(recipe, source), words.documents.lead(title, lab));
   }
 
   /** Splits the text at placeholders such as `$NAME`. Every second part is a placeholder. */
-  const placeholders = (text: string): readonly string[] => text.split(/(\$[A-Z][A-Z_]*)/);
-  const fileNameOf = ({ name }: LabDocument): string => `${lab}-${name}`;
+  const splitAtPlaceholders = (text: string): readonly string[] => text.split(/(\$[A-Z][A-Z_]*)/);
+  const getFileName = ({ name }: LabDocument): string => `${lab}-${name}`;
 </script>
 
 <Dialog open title={words.documents.of(title, lab)} lead={recipe.documents?.help ?? ''} width={880} {onClose}>
   {#if error !== null}
     <Notice kind="danger" title={error.message} text={error.fix ?? ''} />
-  {:else if made !== null && shown === undefined}
+  {:else if labDocuments !== null && selectedDocument === undefined}
     <p class="sub">{recipe.documents?.none ?? words.documents.none}</p>
   {:else}
-    <Tabs.Root bind:value={chosen} orientation="vertical" class="documents">
+    <Tabs.Root bind:value={selectedName} orientation="vertical" class="documents">
       <Tabs.List class="document-list" aria-label={words.documents.files}>
         {#each groups as group (group.title)}
           <span class="group" aria-hidden="true">{group.title}</span>
@@ -76,7 +86,7 @@
         {/each}
       </Tabs.List>
       <div class="text">
-        {#each made?.documents ?? [] as one (one.name)}
+        {#each labDocuments?.documents ?? [] as one (one.name)}
           <Tabs.Content value={one.name} class="document-text">
             <div class="head">
               <p class="note t12"><RichText text={one.note} /></p>
@@ -88,7 +98,7 @@
               class="listing"
               tabindex="0"
               role="group"
-              aria-label={one.name}>{#each placeholders(one.text) as part, at (at)}{#if at % 2 === 1}<b>{part}</b
+              aria-label={one.name}>{#each splitAtPlaceholders(one.text) as part, at (at)}{#if at % 2 === 1}<b>{part}</b
                   >{:else}{part}{/if}{/each}</pre>
           </Tabs.Content>
         {/each}
@@ -97,9 +107,12 @@
   {/if}
   {#snippet actions()}
     <Button onclick={onClose}>{words.common.close}</Button>
-    {#if shown !== undefined && made !== null}
-      {@const of = made}
-      <Button icon={Download} onclick={() => saveText(fileNameOf(shown), shown.text, 'application/yaml')}>
+    {#if selectedDocument !== undefined && labDocuments !== null}
+      {@const of = labDocuments}
+      <Button
+        icon={Download}
+        onclick={() => saveText(getFileName(selectedDocument), selectedDocument.text, 'application/yaml')}
+      >
         {words.documents.save}
       </Button>
       <Button kind="primary" onclick={() => deploy(of)}>{words.documents.deploy}</Button>

@@ -2,15 +2,18 @@ import { hasVotes, type DatabaseView } from '../../shared/model/database.ts';
 import type { RecipeInfo } from '../../shared/model/recipe.ts';
 import type { GlyphKind } from '../parts/kinds.ts';
 
-/** A node in a small drawing. */
+/** A node in the small cluster drawing on a lab's or recipe's card. It has one role glyph per database. */
 export interface DrawnNode {
-  /** Its top left corner. */
+  /** The position of the node's top left corner. */
   readonly x: number;
   readonly y: number;
   readonly glyphs: readonly GlyphKind[];
 }
 
-/** Nodes in centred rows, with the shortest row at the top, so that three form a triangle. */
+/**
+ * The layout of a small cluster drawing: nodes in centred rows, with the shortest row at the top, so that three form a
+ * triangle.
+ */
 export interface Drawing {
   readonly nodes: readonly DrawnNode[];
   /** The size of each node. */
@@ -19,26 +22,38 @@ export interface Drawing {
   readonly height: number;
 }
 
-/** The size of a glyph, and the distance from one to the next. */
+/** The size of a glyph, and the distance from one glyph to the next, in pixels. */
 export const glyph = { size: 14, pitch: 16 } as const;
 
-/** @param padding around the glyphs of a node @param gap between nodes */
+/**
+ * Lays out nodes in a roughly square grid.
+ * @param nodes the glyphs of each node
+ * @param padding the space around the glyphs of a node
+ * @param gap the space between nodes
+ */
 export function draw(nodes: readonly (readonly GlyphKind[])[], padding: number, gap: number): Drawing {
-  const most = Math.max(1, ...nodes.map(({ length }) => length));
-  const box = { width: (most - 1) * glyph.pitch + glyph.size + 2 * padding, height: glyph.size + 2 * padding };
-  const [across, down] = [box.width + gap, box.height + gap];
-  const columns = Math.min(nodes.length, Math.max(2, Math.round(Math.sqrt((nodes.length * down) / across))));
+  const maxGlyphs = Math.max(1, ...nodes.map(({ length }) => length));
+  const box = { width: (maxGlyphs - 1) * glyph.pitch + glyph.size + 2 * padding, height: glyph.size + 2 * padding };
+  const [columnPitch, rowPitch] = [box.width + gap, box.height + gap];
+  const columns = Math.min(nodes.length, Math.max(2, Math.round(Math.sqrt((nodes.length * rowPitch) / columnPitch))));
   const rows = Math.ceil(nodes.length / Math.max(1, columns));
-  const missing = rows * columns - nodes.length;
+  const emptyCells = rows * columns - nodes.length;
   const drawn = nodes.map((glyphs, index) => {
-    const isTop = index < columns - missing;
-    const place = isTop ? index + missing / 2 : (index + missing) % columns;
-    return { x: place * across, y: isTop ? 0 : Math.floor((index + missing) / columns) * down, glyphs };
+    const isTop = index < columns - emptyCells;
+    const column = isTop ? index + emptyCells / 2 : (index + emptyCells) % columns;
+    return { x: column * columnPitch, y: isTop ? 0 : Math.floor((index + emptyCells) / columns) * rowPitch, glyphs };
   });
-  return { nodes: drawn, box, width: Math.max(0, columns * across - gap), height: Math.max(0, rows * down - gap) };
+  return {
+    nodes: drawn,
+    box,
+    width: Math.max(0, columns * columnPitch - gap),
+    height: Math.max(0, rows * rowPitch - gap),
+  };
 }
 
-/** The roles in a recipe's default lab, in the database that clients write to. At most 5 nodes. */
+/**
+ * Returns the role glyphs of a recipe's default lab, for the database that clients write to. At most 5 nodes are drawn.
+ */
 export function recipeGlyphs(
   recipe: Pick<RecipeInfo, 'databases' | 'defaultNodes'> & { readonly drills?: { readonly database: string } },
 ): GlyphKind[][] {
@@ -50,7 +65,7 @@ export function recipeGlyphs(
   });
 }
 
-/** The observed roles of each node, one for each database. */
+/** Returns the role glyphs of a running lab: for each node, its observed role in each database. */
 export function labGlyphs(
   nodes: readonly { readonly name: string }[],
   databases: readonly DatabaseView[],

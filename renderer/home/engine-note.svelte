@@ -7,25 +7,29 @@
   import CommandLine from '../parts/command-line.svelte';
   import Notice from '../parts/notice.svelte';
 
+  /**
+   * A warning on the home page about a problem of a working container engine, with the command that fixes it and a
+   * button to check again.
+   */
   interface Props {
-    /** A problem of an engine that responds. */
+    /** The problem that the engine's health check has found. */
     note: EngineNote;
   }
   let { note }: Props = $props();
   const shell = getShell();
-  let looking = $state(false);
+  let isChecking = $state(false);
 
-  async function look(): Promise<void> {
-    looking = true;
+  async function checkAgain(): Promise<void> {
+    isChecking = true;
     await shell.attempt(shell.stores.lookAgain());
-    looking = false;
+    isChecking = false;
   }
 </script>
 
 <Notice kind="warn" title={note.message} text={note.why}>
   <div class="fix"><CommandLine command={note.fix} /></div>
   {#snippet actions()}
-    <Button small icon={RefreshCw} busy={looking} onclick={() => void look()}>{words.common.lookAgain}</Button>
+    <Button small icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>{words.common.lookAgain}</Button>
   {/snippet}
 </Notice>
 

@@ -8,13 +8,17 @@
   import CommandLine from '../parts/command-line.svelte';
   import Notice from '../parts/notice.svelte';
 
+  /**
+   * The error on the home page when no container engine is usable: the reason, what was tried, the command that fixes
+   * it, and a button to check again.
+   */
   interface Props {
-    /** The state of an engine that does not respond. */
+    /** The health of the engine, which is not ready. */
     health: EngineHealth;
   }
   let { health }: Props = $props();
   const shell = getShell();
-  let looking = $state(false);
+  let isChecking = $state(false);
 
   const title = $derived.by(() => {
     switch (health.state) {
@@ -29,10 +33,10 @@
 
   const reason = $derived(engineReason(health, title));
 
-  async function look(): Promise<void> {
-    looking = true;
+  async function checkAgain(): Promise<void> {
+    isChecking = true;
     await shell.attempt(shell.stores.lookAgain());
-    looking = false;
+    isChecking = false;
   }
 </script>
 
@@ -45,7 +49,9 @@
   {/if}
   {#if health.fix}<div class="fix"><CommandLine command={health.fix} /></div>{/if}
   {#snippet actions()}
-    <Button kind="primary" icon={RefreshCw} busy={looking} onclick={() => void look()}>{words.common.lookAgain}</Button>
+    <Button kind="primary" icon={RefreshCw} busy={isChecking} onclick={() => void checkAgain()}>
+      {words.common.lookAgain}
+    </Button>
     <span class="sub t12">{words.engine.byItself}</span>
   {/snippet}
 </Notice>

@@ -5,7 +5,10 @@
   import Dialog from '../parts/dialog.svelte';
   import Notice from '../parts/notice.svelte';
 
-  /** Why a button of Home failed. A dialog, because Home is longer than the window. */
+  /**
+   * Shows why an action on the home page failed. It is a dialog, because the page can be taller than the window and a
+   * notice could be out of view.
+   */
   interface Props {
     title: string;
     error: WireError;

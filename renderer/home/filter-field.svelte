@@ -1,6 +1,7 @@
 <script lang="ts">
+  /** A search field that filters a list on the home page. */
   interface Props {
-    /** Its accessible name and placeholder. */
+    /** The field's accessible name, which is also its placeholder. */
     name: string;
     value: string;
   }

@@ -3,10 +3,12 @@ import { offersBothKinds, type LabRequest, type Parameter, type RequestInput } f
 import { defaultsOf, fieldAmong, filledIn, inTitles, titlesOf, type Values } from '../lib/parameters.ts';
 import { words } from '../lib/words.ts';
 
-/** The values of the options dialog, as text, so that an error can be shown beside what was typed. */
+/**
+ * The values of the deploy options dialog. They are kept as text, so that an error can be shown beside what was typed.
+ */
 export interface Form {
   name: string;
-  /** Where the lab runs; empty for the default. */
+  /** The engine target on which the lab runs; empty for the default. */
   on: string;
   vm: boolean;
   nodes: string;
@@ -14,20 +16,20 @@ export interface Form {
   settings: Values;
 }
 
-/** The errors of a form. */
+/** The validation errors of the deploy form. */
 export interface FormErrors {
-  /** By field: `name`, `on`, `vm`, `nodes`, `memoryMiB`, or the key of a parameter. */
+  /** The errors by field: `name`, `on`, `vm`, `nodes`, `memoryMiB`, or the key of a parameter. */
   readonly byField: ReadonlyMap<string, WireError>;
   /** Errors that belong to no field of the form. */
   readonly others: readonly WireError[];
 }
 
-/** Everything is empty or at its default. The backend fills in the rest. */
+/** Creates a form in which every field is empty or at its default. The backend fills in the empty ones. */
 export function emptyForm(parameters: readonly Parameter[], defaultNodes: number): Form {
   return { name: '', on: '', vm: false, nodes: String(defaultNodes), memoryMiB: '', settings: defaultsOf(parameters) };
 }
 
-/** A form that is filled in from a lab file, a link, or another lab. */
+/** Creates a form that is filled in from a request, which comes from a lab file, a link or another lab. */
 export function formOf(request: Partial<LabRequest>, parameters: readonly Parameter[], defaultNodes: number): Form {
   const form = emptyForm(parameters, defaultNodes);
   return {
@@ -40,7 +42,7 @@ export function formOf(request: Partial<LabRequest>, parameters: readonly Parame
   };
 }
 
-/** The request to send. Empty fields are left out, so that the backend uses its defaults. */
+/** Converts the form to the deploy request. Empty fields are left out, so that the backend uses its defaults. */
 export function inputOf(recipe: string, form: Form, parameters: readonly Parameter[]): RequestInput {
   const settings = filledIn(form.settings, parameters);
   return {
@@ -54,28 +56,34 @@ export function inputOf(recipe: string, form: Form, parameters: readonly Paramet
   };
 }
 
-/** Sorts the errors of a check by field, and names fields as the form does. */
+/** Groups the errors of `lab.check` by form field, and rewrites their messages to use the form's labels. */
 export function errorsOf(error: WireError | null, parameters: readonly Parameter[]): FormErrors {
   const byField = new Map<string, WireError>();
   const others: WireError[] = [];
   const keys = ['name', 'on', 'vm', 'nodes', 'memoryMiB', ...parameters.map(({ key }) => key)];
   for (const one of error === null ? [] : [error, ...(error.others ?? [])]) {
     const field = fieldAmong(one, keys);
-    const worded = { ...one, message: withFormLabels(one.message, parameters) };
-    if (field === null) others.push(worded);
-    else if (one.at === undefined) byField.set(field, worded);
-    else byField.set(field, withLine(worded, one.at.line, byField.get(field)));
+    const labelled = { ...one, message: withFormLabels(one.message, parameters) };
+    if (field === null) others.push(labelled);
+    else if (one.at === undefined) byField.set(field, labelled);
+    else byField.set(field, withLine(labelled, one.at.line, byField.get(field)));
   }
   return { byField, others };
 }
 
-/** All mistakes in a text, one on each line. @param before the ones above this */
-function withLine({ fix = '', ...one }: WireError, line: number, before: WireError | undefined): WireError {
+/**
+ * Adds the line number to an error in a multi-line field, and appends it to that field's earlier errors.
+ * @param earlier the errors on the lines above
+ */
+function withLine({ fix = '', ...one }: WireError, line: number, earlier: WireError | undefined): WireError {
   const message = words.options.inLine(line, `${one.message} ${fix}`.trimEnd());
-  return { ...one, message: before === undefined ? message : `${before.message}\n${message}` };
+  return { ...one, message: earlier === undefined ? message : `${earlier.message}\n${message}` };
 }
 
-/** E.g. "Memory per node must be at least 128 MiB" for "`memoryMiB` must be at least 128 MiB". */
+/**
+ * Replaces field keys in a message with the form's labels, e.g. "`memoryMiB` must be at least 128 MiB" becomes "Memory
+ * per node must be at least 128 MiB".
+ */
 function withFormLabels(text: string, parameters: readonly Parameter[]): string {
   return inTitles(text, [
     ['name', words.options.name],

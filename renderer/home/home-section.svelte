@@ -1,13 +1,14 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** A section of the home page: a heading with a note and buttons, above the content. */
   interface Props {
-    /** Id of the section, unique on the page. */
+    /** The id of the section, unique on the page. */
     id: string;
     title: string;
-    /** Beside the title. */
+    /** A short text beside the title. */
     note?: string;
-    /** Makes the section a stop of F6. */
+    /** Whether F6, which moves the focus between the regions of the window, stops at this section. */
     isRegion?: boolean;
     /** Buttons at the right of the title. */
     actions?: Snippet;

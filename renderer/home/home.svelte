@@ -24,6 +24,7 @@
   import Recipes from './recipes.svelte';
   import RefusedFile from './refused-file.svelte';
 
+  /** The home page: notices about the engine, then the user's labs, the recipes to deploy, and the walkthroughs. */
   interface Props {
     onOptions: (recipe: RecipeCard, asked?: Partial<LabRequest>, lead?: string) => void;
     onScript: (lab: string) => void;
@@ -34,13 +35,13 @@
   snapshots.follow();
 
   let failure = $state.raw<{ readonly title: string; readonly error: WireError } | null>(null);
-  /** The last file that was imported, if it has mistakes. */
-  let refused = $state.raw<{ readonly name: string; readonly checked: CheckedFile } | null>(null);
+  /** The last imported file, if it has validation errors. */
+  let refusedFile = $state.raw<{ readonly name: string; readonly checked: CheckedFile } | null>(null);
   let importFile = $state<ReturnType<typeof ImportFile> | null>(null);
 
   const engine = $derived(shell.stores.engine);
   const engineAway = $derived(engine !== null && engine.state !== 'ready' && engine.state !== 'looking');
-  /** Notes without a fix are only shown by `quorate doctor`. */
+  /** The engine's problems that have a fix. Those without one are only shown by `quorate doctor`. */
   const notes = $derived(engine?.state === 'ready' ? (engine.notes ?? []).filter(({ fix }) => fix !== '') : []);
   const counts = $derived(
     countLabs(shell.stores.labs ?? [], shell.stores.runs ?? [], (lab) => snapshots.restoring(lab)),
@@ -48,17 +49,19 @@
 
   const walkthroughs = $derived(shell.stores.walkthroughs);
 
-  const toLearn = $derived(upNext(walkthroughs));
+  const nextWalkthroughs = $derived(upNext(walkthroughs));
   const labCount = $derived(shell.stores.labs?.length);
-  /** Offered in place of the labs to somebody who has none. */
-  const featured = $derived(!engineAway && labCount === 0 ? toLearn.find(({ shipped }) => shipped) : undefined);
+  /** The walkthrough that is offered instead of the list of labs to a user who has none. */
+  const featured = $derived(
+    !engineAway && labCount === 0 ? nextWalkthroughs.find(({ shipped }) => shipped) : undefined,
+  );
 
-  /** More labs than this are out of sight. */
-  const manyLabs = 5;
-  const hasFilter = $derived((labCount ?? 0) > manyLabs);
-  let typed = $state('');
+  /** With more labs than this, some are scrolled out of view, so a filter field is shown. */
+  const maxLabsWithoutFilter = 5;
+  const hasFilter = $derived((labCount ?? 0) > maxLabsWithoutFilter);
+  let filterText = $state('');
 
-  /** Shows the error of `work` in a dialog. */
+  /** Runs `work`, and shows its error in a dialog with this title. */
   async function attempt(title: string, work: () => Promise<void>): Promise<void> {
     failure = null;
     try {
@@ -69,7 +72,7 @@
     }
   }
 
-  /** For the palette. */
+  /** Opens the file dialog to import a lab file. The command palette calls this. */
   export function pickFile(): void {
     importFile?.pick();
   }
@@ -92,14 +95,14 @@
       note={featured !== undefined ? words.home.firstNote : engineAway ? '' : counts}
     >
       {#snippet actions()}
-        {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={typed} />{/if}
+        {#if hasFilter}<FilterField name={words.home.filterLabs} bind:value={filterText} />{/if}
         <Button small kind="quiet" icon={ListChecks} onclick={() => shell.router.go(resultsRoute(null))}>
           {words.home.results}
         </Button>
-        <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refused = file)} />
+        <ImportFile bind:this={importFile} {onOptions} {attempt} onRefused={(file) => (refusedFile = file)} />
       {/snippet}
       {#if featured === undefined}
-        <Labs {engineAway} {snapshots} filter={hasFilter ? typed : ''} {onScript} />
+        <Labs {engineAway} {snapshots} filter={hasFilter ? filterText : ''} {onScript} />
       {:else}
         <WalkthroughCards cards={[featured]} form="featured" {attempt} />
       {/if}
@@ -108,12 +111,12 @@
     <Recipes {attempt} {onOptions} />
 
     {#if walkthroughs.length > 0}
-      <Learn cards={walkthroughs} next={toLearn.find((card) => card !== featured)} {attempt} />
+      <Learn cards={walkthroughs} next={nextWalkthroughs.find((card) => card !== featured)} {attempt} />
     {/if}
   </div>
 </main>
 {#if failure !== null}<FailureDialog {...failure} onClose={() => (failure = null)} />{/if}
-{#if refused !== null}<RefusedFile {...refused} {onOptions} onClose={() => (refused = null)} />{/if}
+{#if refusedFile !== null}<RefusedFile {...refusedFile} {onOptions} onClose={() => (refusedFile = null)} />{/if}
 
 <style>
   .home {
@@ -142,7 +145,7 @@
     gap: var(--apart);
     min-height: calc(3 * var(--title) + var(--top) + var(--least-recipes, 272px) + var(--learn) + 2 * var(--apart));
   }
-  /* Half a row shows that there are more. */
+  /* Half a row stays visible, to show that the list has more rows. */
   .rows {
     --top: calc(min(var(--labs), var(--most-rows)) * 36px + 2px);
   }

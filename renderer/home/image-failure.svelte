@@ -6,10 +6,11 @@
   import Dialog from '../parts/dialog.svelte';
   import Mark from '../parts/mark.svelte';
 
+  /** The note on a recipe whose image could not be built, with a button that opens the build's output in a dialog. */
   interface Props {
     /** The title of the recipe. */
     recipe: string;
-    /** Why one of its images could not be built. */
+    /** Why one of the recipe's images could not be built. */
     error: WireError;
   }
   let { recipe, error }: Props = $props();

@@ -10,19 +10,23 @@
   import { isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
   import { openWalkthrough } from '../walkthrough/open-file.ts';
 
+  /**
+   * The button on the home page that imports a file. A lab file opens the deploy dialog, a recipe opens its review, and
+   * a walkthrough is started.
+   */
   interface Props {
-    /** Opens the form of a deploy, filled in from the file. */
+    /** Opens the deploy dialog, filled in from the file. */
     onOptions: (recipe: RecipeCard, asked: Partial<LabRequest>, lead: string) => void;
-    /** A file that cannot be deployed as it is; null when another one is chosen. */
+    /** Called with a file that cannot be deployed as it is, and with null when another file is chosen. */
     onRefused: (file: { readonly name: string; readonly checked: CheckedFile } | null) => void;
-    /** Shows an error under that title. */
+    /** Runs `work`, and shows its error under that title. */
     attempt: (title: string, work: () => Promise<void>) => Promise<void>;
   }
   let { onOptions, onRefused, attempt }: Props = $props();
   const shell = getShell();
   let picker = $state<HTMLInputElement | null>(null);
 
-  async function read(file: File): Promise<void> {
+  async function importFile(file: File): Promise<void> {
     if (isRecipeFile(file)) return openRecipeFile(shell, file);
     if (file.size > largestFile) throw new Error(words.home.fileTooLarge(largestFile / 1024));
     const content = toBase64(new Uint8Array(await file.arrayBuffer()));
@@ -32,35 +36,41 @@
       fileName: file.name,
       ...(path === '' ? {} : { path }),
     });
-    // It shows the mistakes, too.
+    // Opening a walkthrough also shows its validation errors.
     if (checked.kind === 'walkthrough') return openWalkthrough(shell, { file, handle: null });
     if (checked.kind === 'experiment' && checked.problems.length === 0) throw new Error(words.home.isExperiment);
-    if (checked.lab !== null && checked.problems.length === 0 && !(await isListed(checked.lab))) return;
+    if (checked.lab !== null && checked.problems.length === 0 && !(await ensureRecipeListed(checked.lab))) return;
     const recipe = checked.lab === null ? undefined : shell.stores.recipe(checked.lab.recipe);
     if (checked.lab === null || recipe === undefined || checked.problems.length > 0)
       onRefused({ name: file.name, checked });
     else onOptions(recipe, checked.lab, [words.options.fromFile(file.name), ...checked.notes].join(' '));
   }
 
-  /** A file can name a folder whose recipe is not in the list. The user can add it then. */
-  async function isListed({ recipe, recipeVersion: hash }: NonNullable<CheckedFile['lab']>): Promise<boolean> {
+  /**
+   * Makes sure that the lab file's recipe is in the list of recipes. If the file names a recipe folder that is not, the
+   * user is asked to add it. Returns false if they decline.
+   */
+  async function ensureRecipeListed({
+    recipe,
+    recipeVersion: hash,
+  }: NonNullable<CheckedFile['lab']>): Promise<boolean> {
     if (hash === undefined || hash === shell.stores.recipe(recipe)?.version?.hash) return true;
     if (!(await shell.recipeDialogs.review({ source: { hash }, purpose: 'add' }))) return false;
     await shell.stores.loadRecipes();
     return true;
   }
 
-  async function choose(file: File | undefined): Promise<void> {
+  async function onFileChosen(file: File | undefined): Promise<void> {
     if (file === undefined) return;
     await take(file);
-    // Choosing the same file again has to be a change.
+    // Reset the input, so that choosing the same file again fires another change event.
     if (picker !== null) picker.value = '';
   }
 
   /** Imports a file. */
   export function take(file: File): Promise<void> {
     onRefused(null);
-    return attempt(words.home.cannotImport(file.name), () => read(file));
+    return attempt(words.home.cannotImport(file.name), () => importFile(file));
   }
 
   /** Opens the file dialog. */
@@ -79,5 +89,5 @@
   accept=".yaml,.yml,.json,.txt,.md"
   aria-hidden="true"
   tabindex="-1"
-  onchange={(event) => void choose(event.currentTarget.files?.[0])}
+  onchange={(event) => void onFileChosen(event.currentTarget.files?.[0])}
 />

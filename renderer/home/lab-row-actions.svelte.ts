@@ -8,7 +8,7 @@ import { snapshotItems } from '../snapshots/items.ts';
 import { SnapshotTasks } from '../snapshots/snapshot-tasks.ts';
 import type { RowContent } from './lab-row.ts';
 
-/** What the buttons and the menu of a lab on Home do. */
+/** The actions behind the buttons and the menu of one lab on the home page. */
 export class LabRowActions {
   /** Whether the suggested action is running. */
   isBusy = $state(false);

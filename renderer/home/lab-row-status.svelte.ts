@@ -15,8 +15,8 @@ interface RowProps {
 }
 
 /**
- * What Home shows about one lab. While the row is live and a node runs, it subscribes to the lab's view, so it must be
- * created while a component initialises.
+ * Computes what the home page shows about one lab. While the row is live and a node is running, it subscribes to the
+ * lab's view, so it must be created while a component initialises.
  */
 export class LabRowStatus {
   #view = $state.raw<LabView | null>(null);

@@ -12,13 +12,14 @@
   import { LabRowStatus } from './lab-row-status.svelte.ts';
   import SmallDrawing from './small-drawing.svelte';
 
+  /** One lab on the home page, as a card or a row: its name, its headline, the suggested action and a menu. */
   interface Props {
     lab: LabSummary;
-    /** A card with a drawing, instead of one line. */
+    /** Whether to show a card with a drawing instead of one line. */
     isCard: boolean;
     /** Whether this row watches its lab, so that its headline is current. */
     live: boolean;
-    /** Name of the snapshot that the lab is only partly restored to. */
+    /** The name of the snapshot to which the lab is only partly restored, if any. */
     restoring: string | undefined;
     onScript: () => void;
   }

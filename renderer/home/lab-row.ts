@@ -14,69 +14,75 @@ import { remedyTitle } from '../lib/remedy-title.ts';
 import { words } from '../lib/words.ts';
 import type { MarkKind } from '../parts/kinds.ts';
 
-/** The one button that helps. */
+/** The one action that a lab's row on the home page suggests, with the title of its button. */
 export type Help =
   | { readonly do: 'open'; readonly title: string }
   | { readonly do: 'finish-restore'; readonly title: string }
   | { readonly do: 'start-all'; readonly title: string }
   | { readonly do: 'remedy'; readonly title: string; readonly remedy: Remedy };
 
-/** How the heading counts a lab. */
+/** The category under which the heading of "Your labs" counts a lab. */
 export type LabGroup = 'running' | 'needs attention' | 'stopped' | 'changing';
 
-/** A row of "Your labs": a mark, a headline with a note, and the button that helps most. */
+/** The content of a row in "Your labs": a status mark, a headline with a note, and the suggested action. */
 export interface RowContent {
   readonly mark: MarkKind;
   readonly group: LabGroup;
   readonly tone: 'plain' | 'warn' | 'danger';
-  /** Under the name, e.g. `2 of 3 nodes running`. */
+  /** The node count that is shown under the name, e.g. `2 of 3 nodes running`. */
   readonly nodes: string;
-  /** Without a full stop. */
+  /** The headline, without a final full stop. */
   readonly headline: string;
   readonly note: string;
-  /** Whether the headline or the note rests on an observation of the databases, which has an age. */
+  /** Whether the headline or the note is based on an observation of the databases, and so can be out of date. */
   readonly isObserved: boolean;
   readonly help: Help;
 }
 
 /** What is known about a lab besides its summary. */
 export interface RowFacts {
-  /** The run that changes the lab, or waits for the user. */
+  /** The run that is changing the lab, or is waiting for the user. */
   readonly run: RunView | undefined;
-  /** The current observation, or else the last one. Empty if the lab was never observed. */
+  /** The databases of the current observation, or else of the last one. Empty if the lab was never observed. */
   readonly databases: readonly DatabaseView[];
   /** The nodes of the current observation, which also say whether they respond. */
   readonly nodes?: Judged['nodes'] | undefined;
-  /** Of the recipe. */
+  /** The actions of the lab's recipe. */
   readonly actions?: readonly ActionInfo[] | undefined;
   readonly engineAnswers: boolean;
-  /** Whether this row observes its lab now. If not, a missing answer stays missing. */
+  /**
+   * Whether this row is observing its lab. If not, a response that was missing at the last observation will not arrive.
+   */
   readonly isWatched: boolean;
-  /** Name of the snapshot that the lab is only partly restored to. */
+  /** The name of the snapshot to which the lab is only partly restored, if any. */
   readonly restoring?: string | undefined;
 }
 
 /**
- * The worst problem comes first: no engine, a run that waits for the user, an interrupted restore, then what the lab's
- * own screen shows, with the same colour and the same first repair.
+ * Decides what a lab's row on the home page shows. The worst problem wins: no engine, a run that waits for the user, an
+ * interrupted restore, then what the lab's own screen shows, with the same colour and the same first repair.
  */
 export function rowContent(lab: LabSummary, facts: RowFacts): RowContent {
-  const content = contentOf(lab, facts);
+  const content = selectContent(lab, facts);
   return { ...content, headline: content.headline.replace(/\.$/, '') };
 }
 
-/** The same from the last observation, for a lab that may not be watched. */
+/**
+ * Decides what a lab's row shows from its last observation alone, for sorting and counting labs that may not be
+ * watched.
+ */
 export function lastKnown(lab: LabSummary, runs: readonly RunView[], restoring: string | undefined): RowContent {
   const run = runs.find((candidate) => candidate.lab === lab.name);
   return rowContent(lab, { run, databases: lab.databases, engineAnswers: true, isWatched: false, restoring });
 }
 
-function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
+function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
   const { run, databases, engineAnswers, isWatched, restoring } = facts;
   const open: Help = { do: 'open', title: words.row.open };
-  const running = lab.nodes.filter((node) => node.state === 'running').length;
-  const all = lab.nodes.length;
-  const nodes = running === all || running === 0 ? words.home.nodes(all) : words.row.someRunning(running, all);
+  const runningCount = lab.nodes.filter((node) => node.state === 'running').length;
+  const total = lab.nodes.length;
+  const nodes =
+    runningCount === total || runningCount === 0 ? words.home.nodes(total) : words.row.someRunning(runningCount, total);
   const base = { nodes, isObserved: false, note: '', tone: 'plain', help: open } as const;
 
   if (!engineAnswers)
@@ -94,9 +100,10 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
     };
 
   if (lab.concealed === true)
-    return { ...base, mark: 'todo', group: running > 0 ? 'running' : 'stopped', headline: verdictOf(lab, 0).text };
-  if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incomplete(lab) };
+    return { ...base, mark: 'todo', group: runningCount > 0 ? 'running' : 'stopped', headline: verdictOf(lab, 0).text };
+  if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
 
+  // From here on the verdict decides, unless nodes that are down say more about the lab.
   const judged = { ...lab, nodes: facts.nodes ?? lab.nodes, databases };
   const verdict = verdictOf(judged, 0);
   const severity = severityOf(verdict);
@@ -105,13 +112,13 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
   const help: Help = remedy === undefined ? open : { do: 'remedy', title: remedyTitle(remedy, actions), remedy };
   const quorums = databases.map(quorumOf);
   const observed = { ...base, isObserved: true, headline: verdict.text, note: verdict.detail && `${verdict.detail}.` };
-  const down = nodesDown(lab);
-  if (running > 0 && severity === 'danger')
+  const down = describeDownNodes(lab);
+  if (runningCount > 0 && severity === 'danger')
     return { ...observed, ...needsAttention, mark: 'danger', tone: 'danger', help };
   const isKnown = quorums.some(({ state }) => state !== 'unknown');
   if (lab.state === 'incomplete' && (lab.nodes.some(({ state }) => state === 'created') || (down === null && !isKnown)))
-    return { ...base, ...incomplete(lab) };
-  if (running === 0 && down !== null && down.isAtRest) {
+    return { ...base, ...incompleteContent(lab) };
+  if (runningCount === 0 && down !== null && down.isAtRest) {
     const start: Help = { do: 'start-all', title: words.row.start };
     return {
       ...base,
@@ -128,7 +135,7 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
       ? verdict.text.replace(/(?<!…)$/, '.')
       : isUnknown
         ? words.row.mayRun
-        : words.row.others(running, all);
+        : words.row.others(runningCount, total);
     const isFine = isKnown && verdict.mark === 'ok';
     return {
       ...base,
@@ -139,7 +146,7 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
       help,
     };
   }
-  if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incomplete(lab) };
+  if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incompleteContent(lab) };
   if (databases.length > 0 && databases.every(hasNoCopies))
     return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
   const unknown = isWatched
@@ -152,14 +159,14 @@ function contentOf(lab: LabSummary, facts: RowFacts): RowContent {
   }
   if (!isKnown) return { ...unknown, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
   if (severity === 'warn') return { ...observed, ...needsAttention, help };
-  // Nobody waits for the answers that were missing at the last check.
+  // The verdict is still waiting for responses, but they will not arrive while the lab is not watched.
   if (verdict.mark === 'run' && !isWatched) return { ...unknown, note: words.row.noResponse };
   return { ...observed, mark: verdict.mark, group: 'running' };
 }
 
 /**
- * Beside the heading, e.g. `2 running, 1 needs attention`.
- * @param restoring the snapshot that a lab is only partly restored to
+ * Formats the counts beside the heading of "Your labs", e.g. `2 running, 1 needs attention`.
+ * @param restoring returns the snapshot to which a lab is only partly restored
  */
 export function countLabs(
   labs: readonly LabSummary[],
@@ -181,8 +188,8 @@ export function countLabs(
 
 const needsAttention = { mark: 'warn', group: 'needs attention', tone: 'warn' } as const;
 
-/** A lab whose deploy did not finish. */
-function incomplete({ warnings: [warning] }: LabSummary): Omit<RowContent, 'nodes' | 'isObserved'> {
+/** Returns the row of a lab whose deploy or other change did not finish. */
+function incompleteContent({ warnings: [warning] }: LabSummary): Omit<RowContent, 'nodes' | 'isObserved'> {
   return {
     ...needsAttention,
     headline: words.row.incomplete,
@@ -202,10 +209,13 @@ function runContent(run: RunView): Pick<RowContent, 'mark' | 'group' | 'tone' | 
   return { mark: 'run', group: 'changing', tone: 'plain', headline: words.row.step(at, all), note, help };
 }
 
-/** The worst state that nodes are in. Null if all nodes are running and connected. */
-function nodesDown(lab: LabSummary): { headline: string; isAtRest: boolean } | null {
+/**
+ * Describes the worst state that any node is in. `isAtRest` means stopped or never started. Returns null if all nodes
+ * are running and connected.
+ */
+function describeDownNodes(lab: LabSummary): { headline: string; isAtRest: boolean } | null {
   const worstFirst = ['unreachable', 'gone', 'stopped', 'created', 'paused'] as const;
-  const state = worstFirst.find((wanted) => lab.nodes.some((node) => node.state === wanted));
+  const state = worstFirst.find((candidate) => lab.nodes.some((node) => node.state === candidate));
   const names = lab.nodes
     .filter((node) => (state === undefined ? node.cut : node.state === state))
     .map(({ name }) => name);

@@ -1,5 +1,5 @@
 <script lang="ts" module>
-  /** Up to this many labs are cards. More are rows. */
+  /** Up to this many labs are shown as cards. With more, all are shown as rows. */
   export const mostCards = 3;
 </script>
 
@@ -15,9 +15,10 @@
   import { lastKnown } from './lab-row.ts';
   import { matches } from './matches.ts';
 
+  /** The list of the user's labs on the home page. As rows, the labs are filtered and sorted by urgency. */
   interface Props {
     engineAway: boolean;
-    /** The snapshots of all labs: they show which lab is only partly restored. */
+    /** The snapshots of all labs, which reveal the labs that are only partly restored. */
     snapshots: SnapshotList;
     /** Only labs with these words in their name, recipe or engine are shown. */
     filter: string;
@@ -26,18 +27,24 @@
   let { engineAway, snapshots, filter, onScript }: Props = $props();
   const shell = getShell();
 
-  /** Rows that watch their lab. The others show its last known state, because watching a lab costs its nodes time. */
-  const liveRows = 6;
+  /**
+   * How many rows watch their lab. The others show its last known state, because watching a lab costs its nodes CPU
+   * time.
+   */
+  const maxLiveRows = 6;
   const labs = $derived(shell.stores.labs);
   const areCards = $derived((labs?.length ?? 0) <= mostCards);
   const shown = $derived.by(() => {
     if (areCards) return labs ?? [];
-    const found = (labs ?? []).filter((lab) => matches(filter, [lab.name, lab.recipe, lab.recipeTitle, lab.place]));
-    return troubleFirst(found, (lab) => lastKnown(lab, shell.stores.runs ?? [], snapshots.restoring(lab.name)));
+    const matching = (labs ?? []).filter((lab) => matches(filter, [lab.name, lab.recipe, lab.recipeTitle, lab.place]));
+    return troubleFirst(matching, (lab) => lastKnown(lab, shell.stores.runs ?? [], snapshots.restoring(lab.name)));
   });
   const names = $derived(String(shown.map(({ name }) => name).sort()));
-  /** Not chosen again when the order changes: watching a lab changes what is known of it, and so its place. */
-  const live = $derived(names === '' ? [] : untrack(() => shown.slice(0, liveRows).map(({ name }) => name)));
+  /**
+   * The labs that are watched. They are chosen again only when the set of labs changes, not the order: watching a lab
+   * changes what is known about it, and so its position.
+   */
+  const liveLabNames = $derived(names === '' ? [] : untrack(() => shown.slice(0, maxLiveRows).map(({ name }) => name)));
 </script>
 
 {#if engineAway && (labs === null || labs.length === 0)}
@@ -54,7 +61,7 @@
       <LabRow
         {lab}
         isCard={areCards}
-        live={live.includes(lab.name)}
+        live={liveLabNames.includes(lab.name)}
         restoring={snapshots.restoring(lab.name)}
         onScript={() => onScript(lab.name)}
       />

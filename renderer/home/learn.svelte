@@ -13,25 +13,32 @@
   import HomeSection from './home-section.svelte';
   import { partsOf } from './learn.ts';
 
+  /**
+   * The walkthroughs section of the home page: the next walkthrough, and a tile with the progress for each part of the
+   * course. A tile opens a dialog that lists its walkthroughs.
+   */
   interface Props {
     cards: readonly WalkthroughCard[];
-    /** The one to offer. Missing if none is left. */
+    /** The walkthrough to offer next. Missing if none is left. */
     next: WalkthroughCard | undefined;
-    /** Shows an error under that title. */
+    /** Runs `work`, and shows its error under that title. */
     attempt: (title: string, work: () => Promise<void>) => Promise<void>;
   }
   let { cards, next, attempt }: Props = $props();
   const shell = getShell();
   const text = words.walkthrough;
 
-  /** A tile has room for this many bars. */
-  const mostBars = 6;
-  /** The title of the part whose walkthroughs are listed, or `''` for all parts. */
-  let opened = $state<string | null>(null);
+  /** How many progress bars, one per walkthrough, fit on a tile. */
+  const maxBars = 6;
+  /** The title of the part that the dialog lists, `''` for all parts, or null while the dialog is closed. */
+  let openedPart = $state<string | null>(null);
   const parts = $derived(partsOf(cards));
-  /** The first walkthrough is a part by itself, and is offered anyway until it is finished. */
+  /**
+   * The parts that get a tile. The first walkthrough is a part by itself and gets none, since it is offered anyway
+   * until it is finished.
+   */
   const tiles = $derived(parts.filter((part, at) => at > 0 || part.cards.length > 1 || !part.cards[0]?.shipped));
-  const listed = $derived(parts.filter(({ title }) => opened === '' || title === opened));
+  const listedParts = $derived(parts.filter(({ title }) => openedPart === '' || title === openedPart));
 </script>
 
 <HomeSection
@@ -44,7 +51,7 @@
     <Button small kind="quiet" icon={Puzzle} onclick={() => (shell.asksForChallenge = true)}>
       {words.challenge.open}
     </Button>
-    <Button small kind="quiet" icon={List} onclick={() => (opened = '')}>{text.all}</Button>
+    <Button small kind="quiet" icon={List} onclick={() => (openedPart = '')}>{text.all}</Button>
     <Button
       small
       kind="quiet"
@@ -61,10 +68,10 @@
         {#each tiles as { title, topic, goal, cards: own } (title)}
           {@const done = text.partDone(own.filter(isFinished).length, own.length)}
           <li>
-            <button type="button" aria-haspopup="dialog" title="{title}. {done}" onclick={() => (opened = title)}>
+            <button type="button" aria-haspopup="dialog" title="{title}. {done}" onclick={() => (openedPart = title)}>
               <b class="cut">{topic}</b>
               <span class="bars" aria-hidden="true">
-                {#each own.slice(0, mostBars) as card (card.name)}<i class:done={isFinished(card)}></i>{/each}
+                {#each own.slice(0, maxBars) as card (card.name)}<i class:done={isFinished(card)}></i>{/each}
               </span>
               <span class="goal dim t12 cut" title={goal || done}>{goal || done}</span>
               {#if goal !== ''}<span class="unseen">{done}</span>{/if}
@@ -76,13 +83,13 @@
   </div>
 </HomeSection>
 
-{#if opened !== null}
-  <Dialog open title={opened || text.allTitle} lead={text.lead} width={680} onClose={() => (opened = null)}>
-    {#each listed as part (part.title)}
-      {#if opened === ''}<h3>{part.title}</h3>{/if}
+{#if openedPart !== null}
+  <Dialog open title={openedPart || text.allTitle} lead={text.lead} width={680} onClose={() => (openedPart = null)}>
+    {#each listedParts as part (part.title)}
+      {#if openedPart === ''}<h3>{part.title}</h3>{/if}
       <Cards cards={part.cards} form="row" course={cards} {attempt} />
     {/each}
-    {#snippet actions()}<Button onclick={() => (opened = null)}>{words.common.close}</Button>{/snippet}
+    {#snippet actions()}<Button onclick={() => (openedPart = null)}>{words.common.close}</Button>{/snippet}
   </Dialog>
 {/if}
 

@@ -2,17 +2,18 @@ import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 import { words } from '../lib/words.ts';
 import { isBegun, isFinished } from '../walkthrough/walkthrough-tasks.ts';
 
-/** A part of the course, or the user's own files. */
+/** A group of walkthroughs on the home page: a part of the built-in course, or the user's own files. */
 export interface Part {
-  /** Its whole title. */
+  /** The whole title. */
   readonly title: string;
-  /** The title before its colon, e.g. the product. */
+  /** The part of the title before its colon, e.g. the product. */
   readonly topic: string;
-  /** The rest. Empty if there is none. */
+  /** The part of the title after its colon. Empty if there is none. */
   readonly goal: string;
   readonly cards: readonly WalkthroughCard[];
 }
 
+/** Groups walkthroughs into the parts of the course, in their order. */
 export function partsOf(cards: readonly WalkthroughCard[]): readonly Part[] {
   return [...new Set(cards.map(({ group }) => group))].map((group) => {
     const title = group ?? words.walkthrough.ownFiles;
@@ -26,7 +27,7 @@ export function partsOf(cards: readonly WalkthroughCard[]): readonly Part[] {
   });
 }
 
-/** What is left to do: those that can be continued, then the others in the order of the course. */
+/** Lists the unfinished walkthroughs: first those that can be continued, then the others in the order of the course. */
 export const upNext = (cards: readonly WalkthroughCard[]): readonly WalkthroughCard[] => [
   ...cards.filter(isBegun),
   ...cards.filter((card) => !isBegun(card) && !isFinished(card)),

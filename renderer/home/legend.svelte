@@ -2,6 +2,7 @@
   import { words } from '../lib/words.ts';
   import Glyph from '../parts/glyph.svelte';
 
+  /** The legend of the role glyphs in the recipes' drawings on the home page. */
   const glyphs = ['leader', 'voter', 'active', 'standby'] as const;
 </script>
 
@@ -21,7 +22,7 @@
     align-items: center;
     gap: 5px;
   }
-  /* The recipes have no drawings then. */
+  /* At this size the recipes have no drawings, so the legend is hidden. */
   @media (max-width: 1200px) {
     ul {
       display: none;

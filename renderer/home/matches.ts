@@ -1,8 +1,8 @@
-/** Whether each typed word is in one of the texts, in any case. */
-export function matches(typed: string, texts: readonly (string | undefined)[]): boolean {
-  const all = texts.join(' ').toLowerCase();
-  return typed
+/** Whether every word of a filter occurs in at least one of the texts, ignoring case. */
+export function matches(filter: string, texts: readonly (string | undefined)[]): boolean {
+  const haystack = texts.join(' ').toLowerCase();
+  return filter
     .toLowerCase()
     .split(/\s+/)
-    .every((word) => all.includes(word));
+    .every((word) => haystack.includes(word));
 }

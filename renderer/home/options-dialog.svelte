@@ -22,11 +22,15 @@
   import { errorsOf, formOf, inputOf } from './form.ts';
   import PlaceFields from './place-fields.svelte';
 
+  /**
+   * The dialog that deploys a recipe with options: name, engine, nodes, memory and the recipe's settings. The backend
+   * validates the form as the user types.
+   */
   interface Props {
     recipe: RecipeCard;
     /** The request of a lab file, a link or another lab, which fills in the form. */
     asked?: Partial<LabRequest>;
-    /** Under the title, e.g. from which file the form was filled in. */
+    /** A text under the title, e.g. from which file the form was filled in. */
     lead?: string;
     onClose: () => void;
   }
@@ -35,7 +39,7 @@
   const tasks = new LabTasks(shell);
 
   let form = $state(untrack(() => formOf(asked, recipe.parameters, recipe.defaultNodes)));
-  let checked = $state.raw<LabRequest | null>(null);
+  let validRequest = $state.raw<LabRequest | null>(null);
   let error = $state.raw<WireError | null>(null);
   /** Why the deploy was refused although the input is valid. The user can try again. */
   let refusal = $state.raw<WireError | null>(null);
@@ -43,7 +47,7 @@
   let deploying = $state(false);
   let nameField = $state<HTMLInputElement | null>(null);
 
-  /** Actions of a lab file that run after the deploy. The form only shows them. */
+  /** The actions of a lab file that run after the deploy. The form shows them, but they cannot be edited. */
   const followUps = $derived(asked.then ?? []);
   const input = $derived({
     ...inputOf(recipe.kind, form, recipe.parameters),
@@ -67,61 +71,68 @@
     default: recipe.defaultNodes,
   });
   /**
-   * What the backend chose when the field was last empty. Settings and virtual machines can need more than the recipe
-   * does.
+   * The default memory, as the backend chose it when the field was last empty. Settings and virtual machines can need
+   * more than the recipe's own default.
    */
-  let usualMemory = $state(untrack(() => recipe.memoryMiB ?? memoryLimits.default));
+  let defaultMemoryMiB = $state(untrack(() => recipe.memoryMiB ?? memoryLimits.default));
   const memory = $derived<Parameter>({
     key: 'memoryMiB',
     type: 'integer',
     title: words.options.memory,
     ...memoryLimits,
-    help: words.options.memoryHelp(usualMemory),
-    default: usualMemory,
+    help: words.options.memoryHelp(defaultMemoryMiB),
+    default: defaultMemoryMiB,
   });
   /**
-   * Long texts that are filled in, e.g. preseeds of another lab, have a column of their own, so that they can be read
-   * and changed.
+   * The multi-line settings that are pre-filled, e.g. the preseeds of another lab. They get a column of their own, so
+   * that they can be read and edited.
    */
-  const texts = untrack(() =>
+  const longTextParameters = untrack(() =>
     recipe.parameters.filter((one) => one.type === 'text' && one.lines && (asked.settings?.[one.key] ?? '') !== ''),
   );
-  const others = $derived(recipe.parameters.filter((one) => !texts.includes(one)));
-  const usual = $derived(others.filter(({ rare }) => rare !== true));
-  const rare = $derived(others.filter(({ rare }) => rare === true));
-  /** Virtual machines and the nodes of an Incus cluster get no rights outside of themselves. */
-  const possible = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
-  const privileges = $derived(possible.filter((one) => one.with === undefined || form.settings[one.with] === true));
-  /** Rare settings are folded away, unless one of them was filled in or is invalid. */
+  const otherParameters = $derived(recipe.parameters.filter((one) => !longTextParameters.includes(one)));
+  const commonParameters = $derived(otherParameters.filter(({ rare }) => rare !== true));
+  const rare = $derived(otherParameters.filter(({ rare }) => rare === true));
+  /**
+   * The privileges that the recipe can need on the chosen engine. Virtual machines and the nodes of an Incus cluster
+   * get none outside themselves.
+   */
+  const possiblePrivileges = $derived(form.on === 'vm' || offersBothKinds(form.on) ? [] : recipe.privileges);
+  const privileges = $derived(
+    possiblePrivileges.filter((one) => one.with === undefined || form.settings[one.with] === true),
+  );
+  /** Rare settings are collapsed, unless one of them was filled in or is invalid. */
   let isUnfolded = $state(
-    untrack(() => rare.some(({ key, default: usually }) => (asked.settings?.[key] ?? usually) !== usually)),
+    untrack(() =>
+      rare.some(({ key, default: defaultValue }) => (asked.settings?.[key] ?? defaultValue) !== defaultValue),
+    ),
   );
   $effect(() => {
     if (rare.some(({ key }) => errors.byField.has(key))) isUnfolded = true;
   });
 
-  // Checks while the user types. An answer for an older input is ignored.
+  // Validate the form as the user types. A response to an older input is ignored.
   $effect(() => {
-    const asking = input;
+    const checkedInput = input;
     let isCurrent = true;
     refusal = null;
-    shell.client.call('lab.check', asking).then(
+    shell.client.call('lab.check', checkedInput).then(
       (request) => {
         if (!isCurrent) return;
-        checked = request;
-        if (asking.memoryMiB === undefined) usualMemory = request.memoryMiB;
+        validRequest = request;
+        if (checkedInput.memoryMiB === undefined) defaultMemoryMiB = request.memoryMiB;
         error = null;
       },
       (thrown: unknown) => {
         if (!isCurrent) return;
-        checked = null;
+        validRequest = null;
         error = toWireError(thrown);
       },
     );
     return () => (isCurrent = false);
   });
 
-  function showMistake(): void {
+  function focusFirstError(): void {
     const field = formElement?.querySelector<HTMLElement>('[aria-invalid="true"]');
     field?.focus();
     field?.closest('.field')?.scrollIntoView({ block: 'nearest' });
@@ -146,7 +157,7 @@
     {parameter}
     value={form.settings[parameter.key]}
     {...errorAt(parameter.key)}
-    grants={possible.filter((one) => one.with === parameter.key).map(({ text }) => text)}
+    grants={possiblePrivileges.filter((one) => one.with === parameter.key).map(({ text }) => text)}
     onValue={(value) => (form.settings[parameter.key] = value)}
   />
 {/snippet}
@@ -155,14 +166,14 @@
   open
   title={words.options.title(recipe.title)}
   {...lead === undefined ? {} : { lead }}
-  width={texts.length > 0 ? 980 : 560}
+  width={longTextParameters.length > 0 ? 980 : 560}
   {onClose}
   focus={() => nameField}
 >
   <form
     bind:this={formElement}
     id="options"
-    class:two={texts.length > 0}
+    class:two={longTextParameters.length > 0}
     novalidate
     onsubmit={(event) => {
       event.preventDefault();
@@ -195,7 +206,7 @@
             bind:this={nameField}
             class="name"
             bind:value={form.name}
-            placeholder={checked?.name ?? ''}
+            placeholder={validRequest?.name ?? ''}
             maxlength="64"
             autocomplete="off"
             spellcheck="false"
@@ -217,7 +228,7 @@
         {...errorAt('memoryMiB')}
         onValue={(value) => (form.memoryMiB = String(value))}
       />
-      {#each usual as parameter (parameter.key)}{@render setting(parameter)}{/each}
+      {#each commonParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
       {#if rare.length > 0}
         <details bind:open={isUnfolded}>
           <summary>{words.options.more(rare.length)}</summary>
@@ -235,9 +246,9 @@
         </details>
       {/if}
     </div>
-    {#if texts.length > 0}
+    {#if longTextParameters.length > 0}
       <div class="column">
-        {#each texts as parameter (parameter.key)}{@render setting(parameter)}{/each}
+        {#each longTextParameters as parameter (parameter.key)}{@render setting(parameter)}{/each}
       </div>
     {/if}
   </form>
@@ -248,12 +259,12 @@
     {/each}
     {#if errors.byField.size > 0}
       <span class="grow">
-        <Button kind="danger" onclick={showMistake}>{words.options.showMistake(errors.byField.size)}</Button>
+        <Button kind="danger" onclick={focusFirstError}>{words.options.showMistake(errors.byField.size)}</Button>
       </span>
     {/if}
     <Button onclick={onClose}>{words.common.cancel}</Button>
     <Button kind="primary" type="submit" form="options" busy={deploying} disabled={error !== null}>
-      {checked === null ? words.home.deployButton : words.options.go(checked.name)}
+      {validRequest === null ? words.home.deployButton : words.options.go(validRequest.name)}
     </Button>
   {/snippet}
 </Dialog>

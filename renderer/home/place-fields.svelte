@@ -5,8 +5,12 @@
   import { words } from '../lib/words.ts';
   import ParameterField from '../parts/parameter-field.svelte';
 
+  /**
+   * The fields of the deploy dialog that choose the engine target, and on an Incus cluster between containers and
+   * virtual machines.
+   */
   interface Props {
-    /** Where the lab runs; empty for the default. */
+    /** The engine target on which the lab runs; empty for the default. */
     on: string;
     vm: boolean;
     errorAt: (field: string) => { error: string | undefined; fix: string | undefined };
@@ -14,44 +18,49 @@
   let { on = $bindable(), vm = $bindable(), errorAt }: Props = $props();
   const shell = getShell();
 
-  /** Where labs can run. Only shown if there is a choice. */
-  let places = $state.raw<readonly PlaceInfo[]>([]);
-  /** Asking the engines for their state can take seconds, so this waits until one is chosen. */
+  /** The engine targets on which labs can run. The field is only shown if there is a choice. */
+  let targets = $state.raw<readonly PlaceInfo[]>([]);
+  /**
+   * Whether to query the health of the engines. That can take seconds, so it is only done once the user has chosen one.
+   */
   const check = $derived(on !== '');
   let isChecking = $state(false);
   $effect(() => {
     isChecking = check;
-    // Without an answer there is no choice, and the lab runs on the default engine.
+    // If the request fails, no choice is offered, and the lab runs on the default engine.
     shell.client
       .call('engine.places', { check })
       .then(
-        (found) => (places = found),
+        (response) => (targets = response),
         () => undefined,
       )
       .finally(() => (isChecking = false));
   });
 
-  /** Why an engine is not ready is in the error of the field. */
+  /**
+   * The help text under the field, for an engine that is ready. Why an engine is not ready is shown as the field's
+   * error instead.
+   */
   const help = $derived.by(() => {
     if (isChecking) return words.options.checkingPlace;
-    const health = places.find(({ name }) => name === on)?.health;
+    const health = targets.find(({ name }) => name === on)?.health;
     if (health?.state !== 'ready') return '';
     const notes = (health.notes ?? []).map(({ message, fix }) => (fix === '' ? message : `${message} \`${fix}\``));
     return notes.length === 0 ? health.message : notes.join(' ');
   });
-  const place = $derived<Parameter>({
+  const targetParameter = $derived<Parameter>({
     key: 'on',
     type: 'choice',
     title: words.options.on,
     help,
-    default: places.find(({ isDefault }) => isDefault)?.name ?? '',
+    default: targets.find(({ isDefault }) => isDefault)?.name ?? '',
     choices: [
-      ...places.map(({ name, title }) => ({ value: name, title })),
-      // A lab file can name an engine that this machine does not have. The check says so.
-      ...(on === '' || places.some(({ name }) => name === on) ? [] : [{ value: on, title: on }]),
+      ...targets.map(({ name, title }) => ({ value: name, title })),
+      // A lab file can name an engine that this machine does not have. Validation reports that.
+      ...(on === '' || targets.some(({ name }) => name === on) ? [] : [{ value: on, title: on }]),
     ],
   });
-  const kind: Parameter = {
+  const vmParameter: Parameter = {
     key: 'vm',
     type: 'boolean',
     title: words.options.vm,
@@ -60,14 +69,14 @@
   };
 </script>
 
-{#if places.length > 1 || on !== ''}
+{#if targets.length > 1 || on !== ''}
   <ParameterField
-    parameter={place}
+    parameter={targetParameter}
     value={on === '' ? undefined : on}
     {...errorAt('on')}
     onValue={(value) => (on = String(value))}
   />
 {/if}
 {#if offersBothKinds(on)}
-  <ParameterField parameter={kind} value={vm} {...errorAt('vm')} onValue={(value) => (vm = value === true)} />
+  <ParameterField parameter={vmParameter} value={vm} {...errorAt('vm')} onValue={(value) => (vm = value === true)} />
 {/if}

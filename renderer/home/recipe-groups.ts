@@ -4,21 +4,25 @@ import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import { words } from '../lib/words.ts';
 import { matches } from './matches.ts';
 
-/** A column of recipes. */
+/** A column of recipes on the home page. */
 export interface RecipeGroup {
   readonly id: keyof typeof words.home.groups;
   readonly recipes: readonly RecipeCard[];
 }
 
-/** The recipes that match a filter, in their groups. The user's own come last, and empty groups are left out. */
+/**
+ * Groups the recipes that match a filter into columns. The user's own recipes come last, and empty groups are left out.
+ */
 export function recipeGroups(recipes: readonly RecipeCard[], filter: string): readonly RecipeGroup[] {
-  const groupOf = (recipe: RecipeCard) => (isOwn(recipe) ? 'own' : (recipe.listing?.group ?? 'databases'));
-  const found = recipes.filter((one) => matches(filter, [one.kind, one.title, lineOf(one), one.purpose, one.summary]));
+  const getGroupId = (recipe: RecipeCard) => (isOwn(recipe) ? 'own' : (recipe.listing?.group ?? 'databases'));
+  const matching = recipes.filter((one) =>
+    matches(filter, [one.kind, one.title, lineOf(one), one.purpose, one.summary]),
+  );
   return [...listingGroups, 'own' as const]
-    .map((id) => ({ id, recipes: found.filter((recipe) => groupOf(recipe) === id) }))
+    .map((id) => ({ id, recipes: matching.filter((recipe) => getGroupId(recipe) === id) }))
     .filter((group) => group.recipes.length > 0);
 }
 
-/** What its row says below the title. */
+/** Returns the one-line description that a recipe's row shows below its title. */
 export const lineOf = (recipe: RecipeCard): string =>
   (isOwn(recipe) ? undefined : recipe.listing?.line) ?? recipe.purpose ?? recipe.summary;

@@ -1,12 +1,15 @@
-/** What `--help` and the reference say about a command, after its options. */
+/** The notes and examples that `--help` and the reference manual show for a command, after its options. */
 export interface Guide {
-  /** Paragraphs. */
+  /** Explanatory paragraphs. */
   readonly notes?: readonly string[];
-  /** Command lines without `quorate`, each with what it does. */
+  /** Example command lines without the leading `quorate`, each mapped to a comment that says what it does. */
   readonly examples?: Readonly<Record<string, string>>;
 }
 
-/** By the words of the command after `quorate`. */
+/**
+ * The notes and examples of each command. The key is the command's path after `quorate`, e.g. `recipe add`; the empty
+ * key is `quorate` itself.
+ */
 export const guides: Readonly<Record<string, Guide>> = {
   '': {
     examples: {
@@ -309,8 +312,8 @@ export const guides: Readonly<Record<string, Guide>> = {
   completion: { examples: { 'completion bash >> ~/.bashrc': 'complete commands, labs and nodes with Tab' } },
 };
 
-/** The examples of a guide as lines for a shell, with aligned comments. */
+/** Formats the examples of a guide as shell command lines, with aligned comments. */
 export function exampleLines({ examples = {} }: Guide): string[] {
   const width = Math.max(...Object.keys(examples).map((line) => line.length));
-  return Object.entries(examples).map(([line, does]) => `quorate ${line.padEnd(width)}  # ${does}`);
+  return Object.entries(examples).map(([line, comment]) => `quorate ${line.padEnd(width)}  # ${comment}`);
 }

@@ -15,7 +15,7 @@ import {
   type Runner,
 } from './verb-parts.ts';
 
-/** Adds the commands that create, show and remove labs. */
+/** Declares the commands that create, show and remove labs, with their help texts. */
 export function addLabVerbs(program: Command, runner: Runner): void {
   program
     .command('recipes')
@@ -71,7 +71,7 @@ export function addLabVerbs(program: Command, runner: Runner): void {
     .option(
       '--for <condition>',
       '`healthy` (the default), or a condition as in walkthroughs',
-      (text, all: readonly string[] = []) => [...all, text],
+      (text, earlier: readonly string[] = []) => [...earlier, text],
     )
     .option('--timeout <duration>', 'e.g. 90s or 5m; 0 looks once', '2m')
     .addOption(json())

@@ -3,14 +3,14 @@ import { linkLimits } from '../../../shared/model/link.ts';
 import type { LinkOptions, PartitionOptions } from '../labs/link.ts';
 import { json, wantsJson, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 
-const network = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
-const forecast = () => new Option('--forecast', 'only say what would happen to the databases');
-const force = () =>
+const networkOption = () => new Option('--network <role>', 'only in this network, e.g. mgmt');
+const forecastOption = () => new Option('--forecast', 'only say what would happen to the databases');
+const forceOption = () =>
   new Option('--force', 'also if a node that is no longer cut off would be promoted with its old data');
-const duration = () =>
+const durationOption = () =>
   new Option('--for <duration>', 'end it after this time, e.g. 30s or 5m, also if Quorate has exited');
 
-/** Adds the commands that break and repair links. */
+/** Declares `quorate link`, `partition` and `heal`, which break and repair network links, with their help texts. */
 export function addLinkVerbs(program: Command, runner: Runner): void {
   program
     .command('link')
@@ -25,10 +25,10 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .option('--cut', 'drop all packets')
     .option('--one-way', 'only from the first node to the second')
     .option('--port <port>', 'only TCP and UDP from or to this port')
-    .addOption(network())
-    .addOption(duration())
-    .addOption(forecast())
-    .addOption(force())
+    .addOption(networkOption())
+    .addOption(durationOption())
+    .addOption(forecastOption())
+    .addOption(forceOption())
     .addOption(json())
     .action((lab: string, from: string, to: string, options: Options<LinkOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.link(cli, { lab, from, to }, options)),
@@ -45,10 +45,10 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
       'this node receives nothing; after sides, only packets from the first side to the next are lost',
     )
     .option('--ring', 'each member only reaches its neighbours')
-    .addOption(network())
-    .addOption(duration())
-    .addOption(forecast())
-    .addOption(force())
+    .addOption(networkOption())
+    .addOption(durationOption())
+    .addOption(forecastOption())
+    .addOption(forceOption())
     .addOption(json())
     .action((lab: string, sides: readonly string[], options: Options<PartitionOptions>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.partition(cli, lab, sides, options)),
@@ -57,7 +57,7 @@ export function addLinkVerbs(program: Command, runner: Runner): void {
     .command('heal')
     .description('end all partitions, and the faults of links and disks')
     .argument('<lab>')
-    .addOption(force())
+    .addOption(forceOption())
     .addOption(json())
     .action((lab: string, options: Options<{ force: true }>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.heal(cli, lab, options)),

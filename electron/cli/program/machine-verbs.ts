@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { addRemoteVerbs } from './remote-verbs.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds the commands that set up this machine and its shell. */
+/** Declares the commands that set up this machine and its shell, with their help texts. */
 export function addMachineVerbs(program: Command, runner: Runner): void {
   program
     .command('doctor')
@@ -27,10 +27,10 @@ export function addMachineVerbs(program: Command, runner: Runner): void {
   program
     .command('__complete', { hidden: true })
     .argument('[words...]')
-    .action((words: string[]) =>
+    .action((argv: string[]) =>
       runner.withWorkbench(false, async (cli, verbs) => {
-        const found = await verbs.candidates(cli, verbs.verbsOf(program), words);
-        cli.write(found.map((word) => `${word}\n`).join(''));
+        const completions = await verbs.candidates(cli, verbs.verbsOf(program), argv);
+        cli.write(completions.map((word) => `${word}\n`).join(''));
       }),
     );
 }

@@ -3,7 +3,7 @@ import type { CaptureOptions } from '../capture/capture-request.ts';
 import type { TraceOptions } from '../labs/network.ts';
 import { json, wantsJson, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds `quorate capture`, `quorate trace` and `quorate graph`. */
+/** Declares `quorate capture`, `quorate trace` and `quorate graph`, with their help texts. */
 export function addNetworkVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   program
     .command('capture')

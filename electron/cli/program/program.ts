@@ -10,7 +10,7 @@ import { explainMistakes } from './usage.ts';
 import type { Runner } from './verb-parts.ts';
 import { addWorkVerbs } from './work-verbs.ts';
 
-/** Defines all commands of the command line, in the groups of its help. */
+/** Creates the Commander program with all commands of `quorate`, in the groups that `--help` shows. */
 export function createProgram(runner: Runner, version: string): Command {
   const program = new Command('quorate')
     .description('A desktop lab for clusters: real multi-node clusters in local containers.')
@@ -29,27 +29,27 @@ export function createProgram(runner: Runner, version: string): Command {
   addMachineVerbs(program.commandsGroup('This machine:'), runner);
   program.helpCommand('help [command]', 'describe a command');
   for (const { command, words } of commandsOf(program)) {
-    command.addHelpText('after', () => guideText(command, guides[words] ?? {}));
+    command.addHelpText('after', () => formatGuide(command, guides[words] ?? {}));
     explainMistakes(command, `quorate ${words}`.trim());
   }
   return program;
 }
 
 /**
- * A command and all those below it, in the order of the help. `words` is what is typed after `quorate`, e.g.
- * `member add`.
+ * Lists a command and all its subcommands, in the order of the help. `words` is the path that is typed after `quorate`,
+ * e.g. `member add`.
  */
 export function commandsOf(command: Command, words = ''): { readonly command: Command; readonly words: string }[] {
   return [{ command, words }, ...command.commands.flatMap((one) => commandsOf(one, `${words} ${one.name()}`.trim()))];
 }
 
-/** E.g. `<lab>`, `[node]`, `<command...>`. */
+/** Formats an argument for a usage line, e.g. `<lab>`, `[node]` or `<command...>`. */
 export function argumentName(argument: Argument): string {
   const name = `${argument.name()}${argument.variadic ? '...' : ''}`;
   return argument.required ? `<${name}>` : `[${name}]`;
 }
 
-function guideText(command: Command, guide: Guide): string {
+function formatGuide(command: Command, guide: Guide): string {
   const width = command.configureOutput().getOutHelpWidth?.() ?? 80;
   const examples = exampleLines(guide).map((line) => `\n  ${line}`);
   return [

@@ -3,7 +3,7 @@ import type { ApprovalOptions } from '../recipes/approve.ts';
 import type { RecipeTestOptions } from '../recipes/test.ts';
 import { approvalOptions, json, wantsJson, repeated, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds `quorate recipe` with its subcommands. */
+/** Declares `quorate recipe` and its subcommands, with their help texts. */
 export function addRecipeVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const recipe = program.command('recipe').description('write, test, add and remove recipes of your own');
   recipe
@@ -40,7 +40,7 @@ export function addRecipeVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     );
 }
 
-/** Adds `test` to the command `recipe`. */
+/** Declares `quorate recipe test`. */
 function addRecipeTestVerb(recipe: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const test = recipe
     .command('test')

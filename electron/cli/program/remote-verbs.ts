@@ -1,10 +1,13 @@
 import type { Command } from 'commander';
 import { json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-/** Not among the other verbs, because it loads TLS. */
-const remoteVerbs = () => import('../machine/remote.ts');
+/**
+ * Imports the remote commands on demand. They are not in `verbs.ts`, because they load TLS, which would slow down every
+ * other command.
+ */
+const importRemoteCommands = () => import('../machine/remote.ts');
 
-/** Adds `quorate remote` with its subcommands. */
+/** Declares `quorate remote` and its subcommands, with their help texts. */
 export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const remote = program.command('remote').description('run labs on the machines of an Incus cluster');
   remote
@@ -16,7 +19,7 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .addOption(json())
     .action((name: string, token: string, options: Options<{ project?: string }>) =>
       runner.withWorkbench(wantsJson(options), async (cli) =>
-        (await remoteVerbs()).addRemoteVerb(cli, name, token, options),
+        (await importRemoteCommands()).addRemoteVerb(cli, name, token, options),
       ),
     );
   remote
@@ -24,7 +27,7 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .description('list the clusters and their states')
     .addOption(json())
     .action((options: Options<object>) =>
-      runner.withWorkbench(wantsJson(options), async (cli) => (await remoteVerbs()).listRemotes(cli)),
+      runner.withWorkbench(wantsJson(options), async (cli) => (await importRemoteCommands()).listRemotes(cli)),
     );
   remote
     .command('remove')
@@ -34,7 +37,7 @@ export function addRemoteVerbs(program: Command, runner: Pick<Runner, 'withWorkb
     .addOption(json())
     .action((name: string, options: Options<{ yes?: true }>) =>
       runner.withWorkbench(wantsJson(options), async (cli) =>
-        (await remoteVerbs()).removeRemoteVerb(cli, name, options),
+        (await importRemoteCommands()).removeRemoteVerb(cli, name, options),
       ),
     );
 }

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { allow, json, wantsJson, yes, type Options, type Runner } from './verb-parts.ts';
 
-/** Adds `quorate snapshot` with its subcommands. */
+/** Declares `quorate snapshot` and its subcommands, with their help texts. */
 export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const snapshot = program.command('snapshot').description('save a whole lab, and restore it');
   snapshot
@@ -22,7 +22,7 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
     .action((lab: string | undefined, options: Options<object>) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.listSnapshots(cli, lab)),
     );
-  const ofOne = (verb: string, description: string) =>
+  const addSnapshotSubcommand = (verb: string, description: string) =>
     snapshot
       .command(verb)
       .description(description)
@@ -30,13 +30,14 @@ export function addSnapshotVerbs(program: Command, runner: Pick<Runner, 'withWor
       .argument('<snapshot>')
       .addOption(yes())
       .addOption(json());
-  type Given = Options<{ yes?: true }>;
-  ofOne('restore', 'restore a lab to a snapshot; also works for destroyed labs')
+  type ConfirmOptions = Options<{ yes?: true }>;
+  addSnapshotSubcommand('restore', 'restore a lab to a snapshot; also works for destroyed labs')
     .addOption(allow())
-    .action((lab: string, name: string, options: Given) =>
+    .action((lab: string, name: string, options: ConfirmOptions) =>
       runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.restoreSnapshot(cli, lab, name, options)),
     );
-  ofOne('remove', 'remove a snapshot; the lab does not change').action((lab: string, name: string, options: Given) =>
-    runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeSnapshot(cli, lab, name, options)),
+  addSnapshotSubcommand('remove', 'remove a snapshot; the lab does not change').action(
+    (lab: string, name: string, options: ConfirmOptions) =>
+      runner.withWorkbench(wantsJson(options), (cli, verbs) => verbs.removeSnapshot(cli, lab, name, options)),
   );
 }

@@ -1,7 +1,10 @@
 import type { Command } from 'commander';
 import { didYouMean } from '../../lib/did-you-mean.ts';
 
-/** What other programs call a command. Those that exist at that level are suggested. */
+/**
+ * Command names that users know from other tools, each group with the `quorate` commands to suggest instead. Only those
+ * that exist at the current level are suggested.
+ */
 const synonyms: readonly (readonly [words: string, meant: string])[] = [
   ['status ps ls labs', 'list inspect'],
   ['show describe info get', 'inspect list'],
@@ -22,77 +25,85 @@ const synonyms: readonly (readonly [words: string, meant: string])[] = [
   ['promote failover action', 'do'],
 ];
 
-/** Gives mistakes in a command line the form of all other errors. @param path e.g. `quorate member` */
+/**
+ * Makes Commander print a command's usage errors in the format of all other errors, with a suggested fix.
+ * @param path e.g. `quorate member`
+ */
 export function explainMistakes(command: Command, path: string): void {
-  command.configureOutput({ outputError: (text, write) => write(errorText(text, command, path)) });
+  command.configureOutput({ outputError: (text, write) => write(formatUsageError(text, command, path)) });
 }
 
-function errorText(text: string, command: Command, path: string): string {
-  const [first = '', hint] = text
+function formatUsageError(text: string, command: Command, path: string): string {
+  const [firstLine = '', hint] = text
     .replace(/^error: /, '')
     .trim()
     .split('\n');
-  const word = /^unknown command '(.*)'$/s.exec(first)?.[1];
-  const quoted = first.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
+  const unknownCommand = /^unknown command '(.*)'$/s.exec(firstLine)?.[1];
+  const quoted = firstLine.replaceAll(/(?<=^| )'(.*?)'(?=$|[ .])/g, '"$1"');
   const message =
-    word === undefined ? quoted.charAt(0).toUpperCase() + quoted.slice(1) : `There is no command "${word}"`;
-  const meant = word === undefined ? [] : meantBy(word, command);
-  const near = meant.length > 0 ? `Did you mean ${meant.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
-  const option = word === undefined && hint !== undefined ? `${hint.replaceAll(/[()]/g, '')} ` : '';
-  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${near}${option}${otherWay(first, command)}See \`${path} --help\`.\n`;
+    unknownCommand === undefined
+      ? quoted.charAt(0).toUpperCase() + quoted.slice(1)
+      : `There is no command "${unknownCommand}"`;
+  const suggestions = unknownCommand === undefined ? [] : suggestCommands(unknownCommand, command);
+  const commandHint =
+    suggestions.length > 0 ? `Did you mean ${suggestions.map((one) => `\`${path} ${one}\``).join(' or ')}? ` : '';
+  const optionHint = unknownCommand === undefined && hint !== undefined ? `${hint.replaceAll(/[()]/g, '')} ` : '';
+  return `quorate: ${message.replace(/\.$/, '')}.\n  fix: ${commandHint}${optionHint}${suggestAlternative(firstLine, command)}See \`${path} --help\`.\n`;
 }
 
-/** What to type instead of something that other programs accept. */
-function otherWay(mistake: string, command: Command): string {
-  if (mistake.startsWith('too many arguments') && command.registeredArguments.at(-1)?.name() === 'node')
+/**
+ * Suggests what to type instead of a usage that other tools accept. Returns an empty string if there is no suggestion.
+ */
+function suggestAlternative(errorMessage: string, command: Command): string {
+  if (errorMessage.startsWith('too many arguments') && command.registeredArguments.at(-1)?.name() === 'node')
     return 'Name one node at a time. ';
-  const isTail = command.name() === 'logs' && /^unknown option '(--tail|-n)\b/.test(mistake);
+  const isTail = command.name() === 'logs' && /^unknown option '(--tail|-n)\b/.test(errorMessage);
   return isTail ? 'Use --since, e.g. `--since 5m`, or pipe the output into `tail`. ' : '';
 }
 
 /**
- * Turns `help snapshot take` into `snapshot take --help`. Commander's own `help` reads only one word, and ends with the
- * exit code that the process has so far, which is a failure until the command has ended.
+ * Rewrites `help snapshot take` as `snapshot take --help`. Commander's own `help` reads only one argument, and exits
+ * with the current `process.exitCode`, which is 1 until the command has finished.
  */
-export function withHelpOption(program: Command, words: readonly string[]): readonly string[] {
+export function withHelpOption(program: Command, argv: readonly string[]): readonly string[] {
   const path: string[] = [];
   let command = program;
-  let isAsked = false;
-  for (const word of words) {
-    if (command.commands.length === 0 || word.startsWith('-')) break;
-    if (word === 'help') {
-      isAsked = true;
+  let isHelpRequested = false;
+  for (const arg of argv) {
+    if (command.commands.length === 0 || arg.startsWith('-')) break;
+    if (arg === 'help') {
+      isHelpRequested = true;
       continue;
     }
-    path.push(word);
-    const below = command.commands.find((one) => one.name() === word || one.aliases().includes(word));
-    // Without `--help`, so that the unknown command is reported.
-    if (below === undefined) return isAsked ? path : words;
-    command = below;
+    path.push(arg);
+    const subcommand = command.commands.find((one) => one.name() === arg || one.aliases().includes(arg));
+    // Leave out `--help`, so that the unknown command is reported.
+    if (subcommand === undefined) return isHelpRequested ? path : argv;
+    command = subcommand;
   }
-  return isAsked ? [...path, '--help'] : words;
+  return isHelpRequested ? [...path, '--help'] : argv;
 }
 
-function meantBy(word: string, command: Command): readonly string[] {
-  if (word === 'version' && command.parent === null) return ['--version'];
-  const known = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
-  const same = synonyms.find(([words]) => words.split(' ').includes(word))?.[1].split(' ') ?? [];
-  const found = same.filter((name) => known.includes(name));
-  return found.length > 0 ? found : [didYouMean(word, known) ?? []].flat();
+function suggestCommands(typedName: string, command: Command): readonly string[] {
+  if (typedName === 'version' && command.parent === null) return ['--version'];
+  const commandNames = command.commands.map((one) => one.name()).filter((name) => !name.startsWith('__'));
+  const equivalents = synonyms.find(([words]) => words.split(' ').includes(typedName))?.[1].split(' ') ?? [];
+  const available = equivalents.filter((name) => commandNames.includes(name));
+  return available.length > 0 ? available : [didYouMean(typedName, commandNames) ?? []].flat();
 }
 
-/** The options of `deploy`, by the key that a lab file has for them. */
-const options: Readonly<Record<string, string>> = { nodes: '--nodes', memoryMiB: '--memory' };
+/** The options of `quorate deploy`, by the key that a lab file has for them. */
+const optionsByField: Readonly<Record<string, string>> = { nodes: '--nodes', memoryMiB: '--memory' };
 
 /**
- * The backend names a value as lab files do. This names those of a command line as they were typed, e.g.
- * `--set transport`.
+ * Rewrites the field names in an error message as the options that the user typed, e.g. `settings.transport` as
+ * `--set transport`. The backend names fields as lab files do.
  */
-export function withOptionNames(text: string, words: readonly string[]): string {
-  const typed = words.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
-  return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (all, setting?: string, key?: string) => {
-    const names = setting === undefined ? [options[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
+export function withOptionNames(text: string, argv: readonly string[]): string {
+  const typed = argv.join(' ').replaceAll(/(^| )(--[\w-]+)=/g, '$1$2 ');
+  return text.replaceAll(/`(?:settings\.([\w-]+)|(nodes|memoryMiB))`/g, (match, setting?: string, key?: string) => {
+    const names = setting === undefined ? [optionsByField[key ?? '']] : [`--set ${setting}`, `--set-file ${setting}`];
     const name = names.find((one) => typed.includes(`${one}${setting === undefined ? ' ' : '='}`));
-    return name === undefined ? all : `\`${name}\``;
+    return name === undefined ? match : `\`${name}\``;
   });
 }

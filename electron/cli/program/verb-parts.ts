@@ -2,16 +2,17 @@ import { Option, type Command } from 'commander';
 import type { Cli, EngineCli } from '../cli.ts';
 import type * as verbs from '../verbs.ts';
 
-/** A command that needs the whole backend. Returns its exit code, or nothing for 0. */
-export type WorkbenchVerb = (cli: Cli, all: typeof verbs) => Promise<number | void>;
+/** The implementation of a command that needs the whole backend. Returns its exit code, or nothing for 0. */
+export type WorkbenchVerb = (cli: Cli, commands: typeof verbs) => Promise<number | void>;
 
 /**
- * How the program runs its commands: with a workbench, with only the engines, or (`completion`, `serve`) with neither.
+ * Runs the commands that the `*-verbs.ts` files declare, loading only what each needs: the whole backend (the
+ * workbench), only the engines, or neither (`completion`, `serve`).
  */
 export interface Runner {
-  /** @param before runs while only the engines are loaded */
+  /** Runs a command with the whole backend. @param before runs first, while only the engines are loaded */
   withWorkbench(json: boolean, verb: WorkbenchVerb, before?: (cli: EngineCli) => Promise<void>): Promise<void>;
-  /** `verb` returns the exit code. */
+  /** Runs a command with only the engines. `verb` returns the exit code. */
   withEngine(verb: (cli: EngineCli) => Promise<number>, json?: boolean): Promise<void>;
   print(text: string): void;
   serve(port: string): Promise<void>;
@@ -20,29 +21,29 @@ export interface Runner {
 /** The parsed options of a command that has `--json`. */
 export type Options<T> = T & { readonly json?: true };
 
-/** The help of an argument that names a node. */
+/** The help text of an argument that names a node. */
 export const nodeHelp = 'the name of a node, or a role such as `leader` or `follower`';
 
-/** The option `--json`. */
+/** Creates the option `--json`. */
 export const json = () => new Option('--json', 'print JSON');
 
-/** The option `--yes`. */
+/** Creates the option `--yes`. */
 export const yes = () => new Option('-y, --yes', 'do not ask for confirmation');
 
-/** The option `--keep`. */
+/** Creates the option `--keep`. */
 export const keep = () => new Option('--keep', 'if the command fails, keep what was created');
 
-/** An option that can be repeated. Its value is a list. */
+/** Creates an option that can be repeated. Its value is a list. */
 export const repeated = (flags: string, description: string) =>
   new Option(flags, `${description}; can be repeated`)
-    .argParser((text, all: readonly string[]) => [...all, text])
+    .argParser((text, earlier: readonly string[]) => [...earlier, text])
     .default([], 'none');
 
-/** The option `--allow`. */
+/** Creates the option `--allow`. */
 export const allow = () =>
   repeated('--allow <need>', 'grant a recipe of your own this need, although it reaches beyond its containers');
 
-/** Adds the options with which a recipe that is a folder is approved: `ApprovalOptions`. */
+/** Adds the options that approve a recipe folder (`ApprovalOptions`) to a command. */
 export const approvalOptions = (command: Command): Command =>
   command
     .addOption(yes())

@@ -3,7 +3,7 @@ import { allow, json, wantsJson, type Options, type Runner } from './verb-parts.
 import type { ImportOptions } from '../walkthroughs/import.ts';
 import type { RunOptions } from '../walkthroughs/run.ts';
 
-/** Adds `quorate walkthrough` with its verbs. */
+/** Declares `quorate walkthrough` and its subcommands, with their help texts. */
 export function addWalkthroughVerbs(program: Command, runner: Pick<Runner, 'withWorkbench'>): void {
   const walkthrough = program
     .command('walkthrough')

@@ -7,7 +7,10 @@ import type { LogsOptions } from '../nodes/logs.ts';
 import { addDataVerbs } from './data-verbs.ts';
 import { allow, json, keep, repeated, wantsJson, yes, type Options, type Runner, nodeHelp } from './verb-parts.ts';
 
-/** Adds the commands for the work in a running lab. */
+/**
+ * Declares the commands for working in a running lab (`shell`, `exec`, `cp`, `forward`, `logs`, `events`, `do`,
+ * `member` and `data`), with their help texts.
+ */
 export function addWorkVerbs(program: Command, runner: Runner): void {
   program
     .command('shell')

@@ -6,7 +6,7 @@ import { canAsk, note, requireConsent, type Cli } from '../cli.ts';
 import { isFolder, isPath } from './recipe-path.ts';
 import { reviewLines } from './review-lines.ts';
 
-/** The options of `approvalOptions`. */
+/** The options with which a recipe folder is approved: `--yes`, `--allow` and `--trust`. */
 export interface ApprovalOptions {
   readonly yes?: true;
   readonly allow?: readonly string[];
@@ -14,16 +14,16 @@ export interface ApprovalOptions {
 }
 
 /**
- * Reads a recipe that is a folder, and prints its warnings. Runs nothing.
+ * Reads a recipe folder for review and prints its warnings, without running any of it.
  * @param target a path, or the name of a shipped or added recipe
- * @throws LabError 'input/*' with all its mistakes
+ * @throws LabError 'input/*' with all its validation errors
  */
 export async function lookAt(cli: Cli, target: string): Promise<RecipeReview> {
   const isNamed = !isPath(target) && ([...cli.recipes.keys()].includes(target) || !isFolder(target));
-  return reviewFrom(cli, isNamed ? { name: target } : { path: resolve(target) });
+  return fetchReview(cli, isNamed ? { name: target } : { path: resolve(target) });
 }
 
-async function reviewFrom(cli: Cli, source: RecipeSource): Promise<RecipeReview> {
+async function fetchReview(cli: Cli, source: RecipeSource): Promise<RecipeReview> {
   const { review, problems, warnings } = await cli.client.call('recipe.look', source);
   if (review === null)
     throw errorOf(
@@ -38,14 +38,20 @@ async function reviewFrom(cli: Cli, source: RecipeSource): Promise<RecipeReview>
 }
 
 /**
- * Shows a recipe and asks, unless it is approved. Deploy it with `{ recipe: name, recipeVersion: hash }`.
- * @throws LabError of {@link lookAt} and {@link approve}
+ * Reads a recipe folder and, unless it is already approved, shows it and asks for approval. Deploy the result with
+ * `{ recipe: name, recipeVersion: hash }`.
+ * @throws LabError the errors of {@link reviewRecipeFolder} and {@link approveRecipeReview}
  */
 export async function approvedRecipe(cli: Cli, target: string, options: ApprovalOptions): Promise<RecipeReview> {
   return approve(cli, await lookAt(cli, target), options);
 }
 
-/** @throws LabError 'cancelled' if the user says no, 'input/unapproved' if nobody can be asked */
+/**
+ * Asks the user to approve a reviewed recipe version if it is not approved yet, and records the approval with any
+ * `--allow` and `--trust`.
+ * @param add whether to also add the recipe to the list under its name
+ * @throws LabError 'cancelled' if the user says no, 'input/unapproved' if there is no terminal to ask in
+ */
 export async function approve(
   cli: Cli,
   review: RecipeReview,
@@ -53,31 +59,32 @@ export async function approve(
   add = false,
 ): Promise<RecipeReview> {
   const { allow = [], trust } = options;
-  if (!review.approved) await ask(cli, review, options);
+  if (!review.approved) await promptForApproval(cli, review, options);
   else if (!add && (review.origin === 'shipped' || (allow.length === 0 && trust === undefined))) return review;
   return cli.client.call('recipe.approve', { hash: review.hash, add, trustFolder: trust === true, allow: [...allow] });
 }
 
-async function ask(cli: Cli, review: RecipeReview, options: ApprovalOptions): Promise<void> {
+async function promptForApproval(cli: Cli, review: RecipeReview, options: ApprovalOptions): Promise<void> {
   note(cli, 'This recipe is not part of Quorate.');
   for (const line of reviewLines(review, options.yes ? 'names' : 'changes')) note(cli, line);
-  // Other questions take a missing terminal for a yes. This one is about running somebody's code.
+  // Other prompts treat a missing terminal as a yes. This one does not, because it is about running somebody else's
+  // code.
   if (options.yes !== true && !canAsk(cli))
     throw new LabError('input/unapproved', `You have not approved the recipe ${review.name}. Nothing of it has run.`, {
       fix: 'Read it, then add `--yes`. In a terminal, Quorate asks.',
       recipeVersion: review.hash,
     });
-  const later = options.trust ? ', and later versions in its folder that need no more privileges' : '';
-  await requireConsent(cli, options, `Approve ${review.name}${later}?`, 'Nothing of it has run.');
+  const trustText = options.trust ? ', and later versions in its folder that need no more privileges' : '';
+  await requireConsent(cli, options, `Approve ${review.name}${trustText}?`, 'Nothing of it has run.');
 }
 
-/** Makes a call. If it needs a recipe that is not approved, asks for that, and makes the call again. */
+/** Makes a backend call. If it fails because a recipe is not approved, asks for the approval and retries the call. */
 export async function withApproval<T>(cli: Cli, options: ApprovalOptions, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {
     if (!(error instanceof LabError) || error.recipeVersion === undefined) throw error;
-    await approve(cli, await reviewFrom(cli, { hash: error.recipeVersion }), options);
+    await approve(cli, await fetchReview(cli, { hash: error.recipeVersion }), options);
     return call();
   }
 }

@@ -3,12 +3,16 @@ import { shellLine } from '../../../shared/text/shell-line.ts';
 import { writeNewRecipe } from '../../core/recipe-folders/format/new-recipe.ts';
 import { print, table, type Cli } from '../cli.ts';
 
-/** Writes a recipe to start from. @param path of its folder @throws LabError 'input/invalid' */
+/**
+ * Runs `quorate recipe new`: creates a folder with a small working recipe to start from.
+ * @param path the folder to create
+ * @throws LabError 'input/invalid'
+ */
 export async function newRecipe(cli: Cli, path: string): Promise<void> {
   const cards = await cli.client.call('recipe.list', {});
   const reserved = cards.filter(({ version }) => version?.origin !== 'added').map(({ kind }) => kind);
   const written = await writeNewRecipe(path, reserved);
-  const folder = shellLine([asTyped(written.folder)]);
+  const folder = shellLine([toPathArgument(written.folder)]);
   print(cli, 'recipe-new', written, () => [
     `Wrote ${written.files.join(' and ')} to ${folder}. The recipe works as it is: replace its commands with those of your product.`,
     '',
@@ -20,8 +24,11 @@ export async function newRecipe(cli: Cli, path: string): Promise<void> {
   ]);
 }
 
-/** Without `./`, `deploy` would take it for the name of a recipe. */
-function asTyped(folder: string): string {
+/**
+ * Returns the folder's path as the user should type it. A relative path gets `./`, or `deploy` would take it for the
+ * name of a recipe.
+ */
+function toPathArgument(folder: string): string {
   const path = relative('', folder);
   return isAbsolute(path) || path.startsWith('..') ? folder : `./${path.replaceAll(sep, '/')}`;
 }

@@ -2,18 +2,19 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isRecipeFile } from '../../core/recipe-folders/storage/folder-files.ts';
 
-/** The names of recipes contain neither dots nor slashes. */
+/** Whether an argument is a path rather than the name of a recipe. Recipe names contain neither dots nor slashes. */
 export const isPath = (target: string): boolean => /[./\\]/.test(target);
 
-/** Whether an argument names the folder of a recipe, and not a recipe or a lab file. */
+/** Whether an argument names a recipe folder (or its `recipe.yaml`), rather than a recipe's name or a lab file. */
 export const isRecipeFolder = (target: string): boolean =>
   isPath(target) && (isFolder(target) || isRecipeFile(basename(target)));
 
+/** Whether the path exists and is a directory. */
 export function isFolder(path: string): boolean {
   try {
     return statSync(path).isDirectory();
   } catch {
-    // Whoever reads it next says why it cannot be read.
+    // The code that reads the path next reports why it cannot be read.
     return false;
   }
 }

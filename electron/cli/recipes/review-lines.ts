@@ -2,8 +2,10 @@ import { shortHash, type RecipeReview, type ReviewedFile } from '../../../shared
 import { plural } from '../../../shared/text/sentences.ts';
 
 /**
- * What a recipe would run, and with which privileges. Those come last, where the question is.
- * @param shown `changes`: of the files that the user has approved before, only the difference
+ * Formats a recipe folder for approval: the files that it would run, then its privileges, which come last so that they
+ * are next to the prompt.
+ * @param shown `names`: only the file names; `changes`: only the differences from the version that the user approved
+ *   before, if any; `all`: every file in full
  */
 export function reviewLines(review: RecipeReview, shown: 'names' | 'changes' | 'all'): readonly string[] {
   const { name, title, hash, folder, earlier, files } = review;
@@ -12,7 +14,7 @@ export function reviewLines(review: RecipeReview, shown: 'names' | 'changes' | '
   return [
     `${title} (${name}), version ${shortHash(hash)}${folder === undefined ? '' : `, from ${folder}`}`,
     ...(isCompared ? [`Compared with version ${shortHash(earlier.hash)}, which you have approved:`] : []),
-    ...files.flatMap((file) => fileLines(file, shown, isCompared)),
+    ...files.flatMap((file) => formatFile(file, shown, isCompared)),
     ...(isCompared ? earlier.removedFiles.map((path) => `── ${path}: removed`) : []),
     '',
     review.partial
@@ -21,21 +23,21 @@ export function reviewLines(review: RecipeReview, shown: 'names' | 'changes' | '
     ...(notShown.length === 0 || shown === 'names'
       ? []
       : [`WARNING: not shown, because binary or too long: ${notShown.map(({ path }) => path).join(', ')}.`]),
-    ...privilegeLines(review),
+    ...formatPrivileges(review),
   ];
 }
 
-function fileLines(file: ReviewedFile, shown: 'names' | 'changes' | 'all', isCompared: boolean): readonly string[] {
+function formatFile(file: ReviewedFile, shown: 'names' | 'changes' | 'all', isCompared: boolean): readonly string[] {
   const { path, bytes, text, change, difference } = file;
   const state = isCompared ? `: ${change === 'same' ? 'unchanged' : change}` : '';
   const head = `── ${path} (${bytes} ${plural(bytes, 'byte', 'bytes')})${state}`;
   if (shown === 'names' || text === null || (isCompared && change === 'same')) return [head];
   const lines = (isCompared ? difference : undefined) ?? text.replace(/\n$/, '').split('\n');
-  // The bar keeps a file from imitating the lines around it.
+  // The bar prefix prevents a file's contents from imitating Quorate's own lines.
   return [head, ...lines.map((line) => `│ ${line}`.trimEnd())];
 }
 
-function privilegeLines({ privileges }: RecipeReview): readonly string[] {
+function formatPrivileges({ privileges }: RecipeReview): readonly string[] {
   if (privileges.length === 0) return ['Its nodes get no capabilities and no devices.'];
   return [
     'Its nodes get:',

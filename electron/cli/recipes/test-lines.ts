@@ -4,19 +4,25 @@ import { table } from '../cli.ts';
 
 const marks = { passed: '✓', warning: '!', failed: '✗', skipped: '–', 'not-run': ' ' } as const;
 
-const isRemarkable = ({ result }: Check) => result === 'failed' || result === 'warning';
+const needsAttention = ({ result }: Check) => result === 'failed' || result === 'warning';
 
-const named = ({ result, what }: Check): string => `  ${marks[result]} ${what}`;
+const formatCheckName = ({ result, what }: Check): string => `  ${marks[result]} ${what}`;
 
-/** Its name gets a line of its own in the table, since advice can be many commands. */
+/**
+ * Whether a check's name needs a line of its own in the table. The name can quote a warning's advice, which can be many
+ * commands.
+ */
 const isLong = ({ what }: Check): boolean => what.length > 60;
 
-/** What is printed when a case has ended: its line, and all about the checks that need the author. */
+/**
+ * Formats a finished case of `quorate recipe test`: one line, and the details of each check that failed or gave a
+ * warning.
+ */
 export function caseLines({ id, title, result, seconds, checks }: CaseResult): readonly string[] {
   return [
     `${marks[result]} ${id}: ${title}  ${seconds.toFixed(0)} s`,
     ...checks
-      .filter(isRemarkable)
+      .filter(needsAttention)
       .flatMap(({ what, claimed, happened, details = [] }) => [
         `    ${what}`,
         `      claimed:  ${claimed}`,
@@ -27,39 +33,40 @@ export function caseLines({ id, title, result, seconds, checks }: CaseResult): r
 }
 
 /**
- * The table of all checks, and the result.
+ * Formats the final report of `quorate recipe test`: a table of all checks, and a summary.
  * @param recipe e.g. `demo (version 3f2a9c81d0e4)`
- * @param isRecorded it is a folder
+ * @param isRecorded whether a pass can be recorded, which is the case for recipe folders
  */
 export function reportLines(recipe: string, report: TestReport, isRecorded = true): readonly string[] {
   const ran = report.cases.filter(({ checks }) => checks.length > 0);
   const rows = ran.flatMap(({ checks }) =>
-    checks.map((one) => [isLong(one) ? '' : named(one), one.claimed, one.happened]),
+    checks.map((one) => [isLong(one) ? '' : formatCheckName(one), one.claimed, one.happened]),
   );
   const [heading = '', ...lines] = table([['CASE', 'CLAIMED', 'HAPPENED'], ...rows]);
   const body = ran.flatMap(({ id, title, checks }) => [
     `${id}: ${title}`,
-    ...checks.flatMap((one) => [...(isLong(one) ? [named(one)] : []), ...lines.splice(0, 1)]),
+    ...checks.flatMap((one) => [...(isLong(one) ? [formatCheckName(one)] : []), ...lines.splice(0, 1)]),
   ]);
-  return [...(ran.length === 0 ? [] : ['', heading, ...body, '']), ...summaryLines(recipe, report, isRecorded)];
+  return [...(ran.length === 0 ? [] : ['', heading, ...body, '']), ...formatSummary(recipe, report, isRecorded)];
 }
 
-function summaryLines(
+function formatSummary(
   recipe: string,
   { scope, passed, seconds, cases, kept }: TestReport,
   isRecorded: boolean,
 ): readonly string[] {
-  const ids = (wanted: CaseResult['result']) => cases.filter(({ result }) => result === wanted).map(({ id }) => id);
-  const [failed, warned, left] = [ids('failed'), ids('warning'), ids('not-run')];
-  const count = (some: readonly unknown[]) => `${some.length} ${plural(some.length, 'case', 'cases')}`;
+  const idsWithResult = (expected: CaseResult['result']) =>
+    cases.filter(({ result }) => result === expected).map(({ id }) => id);
+  const [failed, warned, notRun] = [idsWithResult('failed'), idsWithResult('warning'), idsWithResult('not-run')];
+  const count = (items: readonly unknown[]) => `${items.length} ${plural(items.length, 'case', 'cases')}`;
   const time = seconds < 120 ? `${seconds.toFixed(0)} s` : `${(seconds / 60).toFixed(1)} min`;
-  const which = { full: 'the full test', quick: 'the quick test', part: 'this part of the test' }[scope];
+  const scopeText = { full: 'the full test', quick: 'the quick test', part: 'this part of the test' }[scope];
   const verb = passed ? 'has passed' : failed.length > 0 ? 'has failed' : 'has not finished';
   return [
-    `${recipe} ${verb} ${which}: ${count(cases)}, ${time}.`,
+    `${recipe} ${verb} ${scopeText}: ${count(cases)}, ${time}.`,
     ...(failed.length === 0 ? [] : [`Failed: ${failed.join(', ')}`]),
     ...(warned.length === 0 ? [] : [`Warnings: ${warned.join(', ')}`]),
-    ...(left.length === 0 ? [] : [`Not run: ${count(left)}.`]),
+    ...(notRun.length === 0 ? [] : [`Not run: ${count(notRun)}.`]),
     ...(isRecorded && passed && scope !== 'full' ? ['Only the full test is recorded as a pass.'] : []),
     ...kept.map((lab) => `${lab} was kept: \`quorate inspect ${lab}\`. The next test removes it.`),
   ];

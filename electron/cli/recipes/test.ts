@@ -15,6 +15,7 @@ import { caseLines, reportLines } from './test-lines.ts';
 import { testedOf, type Tested } from '../../features/trials/scripted/tested.ts';
 import { setStatusLine } from '../../lib/status-line.ts';
 
+/** The options of `quorate recipe test`. */
 export interface RecipeTestOptions extends ApprovalOptions {
   readonly only: readonly string[];
   readonly list?: true;
@@ -25,19 +26,24 @@ export interface RecipeTestOptions extends ApprovalOptions {
   readonly vm?: true;
 }
 
-/** Labs at the same time. They mostly wait, so there is one for each core unless the user says otherwise. */
+/**
+ * Caps on the number of labs in parallel: `usual` for the default of one per core, `most` for `--jobs`. The labs mostly
+ * wait, so one core each is enough.
+ */
 const jobLimits = { usual: 4, most: 16 } as const;
 
 /**
- * Tests a recipe on labs of its own, and records a full pass or any failure for the version of a folder.
- * @returns the exit code: 1 if a case has failed, 2 if a script has a mistake in its syntax
+ * Runs `quorate recipe test`: tests a recipe on temporary labs. For a recipe folder, a full pass or any failure is
+ * recorded for its version.
+ * @returns the exit code: 1 if a case has failed, 2 if a script has a syntax error
  * @throws LabError 'input/*' before anything runs; 'cancelled', 'engine/*' and 'image/*' after the labs were removed
  */
 export async function testRecipe(cli: Cli, target: string, options: RecipeTestOptions): Promise<number> {
   const jobs = readJobs(options);
   const quick = options.quick === true;
   const choice = { only: options.only.flatMap((names) => names.split(',')), quick };
-  const { tested, plan, file, approved } = builtIn(cli, target, choice) ?? (await folder(cli, target, choice, options));
+  const { tested, plan, file, approved } =
+    findBuiltInTarget(cli, target, choice) ?? (await loadFolderTarget(cli, target, choice, options));
   if (options.list) return listCases(cli, plan);
   const { name } = tested;
   const hash = await approved();
@@ -45,11 +51,11 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
   const { on, vm } = options;
   const version = hash === null ? {} : { recipeVersion: hash };
   const request = { recipe: name, ...version, ...(on === undefined ? {} : { on }), ...(vm && { vm }) };
-  // A wrong place must not count as a failure of the recipe.
+  // Validate the request first, so that a wrong `--on` does not count as a failure of the recipe.
   await cli.client.call('lab.check', request);
   const recipe = hash === null ? name : `${name} (version ${shortHash(hash)})`;
   note(cli, `Testing ${recipe}. The first test also builds its image.`);
-  const progress = new Progress(cli);
+  const progress = new TestProgress(cli);
   const { report, error } = await runRecipeTest(plan, {
     backend: backendOf(file, cli),
     recipe: tested,
@@ -58,13 +64,13 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
     quick,
     keep: options.keep === true,
     signal: cli.signal,
-    onProgress: (id, words) => progress.doing(id, words),
+    onProgress: (id, activity) => progress.doing(id, activity),
     onCase: (result) => progress.ended(result),
   }).finally(() => progress.close());
   print(cli, 'recipe-test', { recipe: name, hash: hash ?? '', ...report }, () =>
     reportLines(recipe, report, hash !== null),
   );
-  if (report.cases.some((one) => one.result === 'failed')) noteLoad(cli);
+  if (report.cases.some((one) => one.result === 'failed')) warnIfOverloaded(cli);
   const result = resultToKeep(report, Date.now());
   if (result !== null && hash !== null) await cli.client.call('recipe.keepTest', { hash, result });
   if (error instanceof LabError && error.code === 'cancelled')
@@ -73,16 +79,16 @@ export async function testRecipe(cli: Cli, target: string, options: RecipeTestOp
   return report.passed ? 0 : hasMistakes(report) ? 2 : 1;
 }
 
-/** A recipe, and the cases that were chosen. */
-interface Target {
+/** The recipe under test, and the plan of the selected cases. */
+interface TestTarget {
   readonly tested: Tested;
   readonly plan: TestPlan;
   readonly file: RecipeFile | null;
-  /** Asks for the approval of a folder. @returns its hash; null for a built-in recipe */
+  /** Asks for approval if the recipe is a folder. @returns its version hash, or null for a built-in recipe */
   readonly approved: () => Promise<string | null>;
 }
 
-function builtIn({ recipes }: Cli, target: string, choice: Choice): Target | null {
+function findBuiltInTarget({ recipes }: Cli, target: string, choice: Choice): TestTarget | null {
   const recipe = recipes.get(target);
   const troubles = recipe?.troubles;
   if (recipe === undefined || troubles === undefined) return null;
@@ -91,15 +97,20 @@ function builtIn({ recipes }: Cli, target: string, choice: Choice): Target | nul
   return { tested, plan, file: null, approved: () => Promise.resolve(null) };
 }
 
-async function folder(cli: Cli, target: string, choice: Choice, options: ApprovalOptions): Promise<Target> {
+async function loadFolderTarget(
+  cli: Cli,
+  target: string,
+  choice: Choice,
+  options: ApprovalOptions,
+): Promise<TestTarget> {
   const review = await lookAt(cli, target);
   const { file, lineOf } = readReviewed(review);
   const approved = async () => (await approve(cli, review, options)).hash;
   return { tested: file, plan: planTest(file, lineOf, choice), file, approved };
 }
 
-/** Status scripts and failovers that wait for a processor miss their limits. */
-function noteLoad(cli: Cli): void {
+/** Prints a hint if the machine is overloaded, since status scripts and failovers that wait for a CPU can time out. */
+function warnIfOverloaded(cli: Cli): void {
   const [, load = 0] = loadavg();
   const cores = availableParallelism();
   if (load > 4 * cores)
@@ -110,7 +121,7 @@ function noteLoad(cli: Cli): void {
 }
 
 function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
-  // Virtual machines keep their cores busy, and reserve their memory.
+  // Virtual machines default to one lab at a time, because they keep their cores busy and reserve their memory.
   if (jobs === undefined) return on === 'vm' || vm ? 1 : Math.min(availableParallelism(), jobLimits.usual);
   const count = Number(jobs);
   if (Number.isInteger(count) && count >= 1 && count <= jobLimits.most) return count;
@@ -120,7 +131,10 @@ function readJobs({ jobs, on, vm }: RecipeTestOptions): number {
   });
 }
 
-/** The file as it was hashed, whatever happens to its folder meanwhile. */
+/**
+ * Parses `recipe.yaml` from the review, so that the test uses the version that was hashed even if the folder changes
+ * meanwhile.
+ */
 function readReviewed({ name, files }: RecipeReview) {
   const text = files.find(({ path }) => recipeFileNames.some((one) => one === path))?.text;
   const read = readRecipeFile(text ?? '');
@@ -136,25 +150,25 @@ function listCases(cli: Cli, plan: TestPlan): 0 {
   return 0;
 }
 
-/** Prints each case that ends. In a terminal, a last line says what the running ones are doing. */
-class Progress {
-  readonly #doing = new Map<string, string>();
+/** Prints each case as it finishes. In a terminal, a status line shows what the running cases are doing. */
+class TestProgress {
+  readonly #activities = new Map<string, string>();
   readonly #cancelling = () => this.doing(null, 'Cancelling, and removing the labs.');
 
   constructor(private readonly cli: Cli) {
     cli.signal.addEventListener('abort', this.#cancelling);
   }
 
-  doing(id: string | null, words: string): void {
+  doing(id: string | null, activity: string): void {
     this.#clear();
-    if (id === null) note(this.cli, words);
-    else this.#doing.set(id, words);
+    if (id === null) note(this.cli, activity);
+    else this.#activities.set(id, activity);
     this.#show();
   }
 
   ended(result: CaseResult): void {
     const { cli } = this;
-    this.#doing.delete(result.id);
+    this.#activities.delete(result.id);
     this.#clear();
     const text = caseLines(result).join('\n');
     if (cli.json) note(cli, text);
@@ -172,7 +186,10 @@ class Progress {
   }
 
   #show(): void {
-    if (this.#doing.size === 0) return;
-    setStatusLine(this.cli.stderr, `… ${[...this.#doing].map(([id, words]) => `${id}: ${words}`).join(' · ')}`);
+    if (this.#activities.size === 0) return;
+    setStatusLine(
+      this.cli.stderr,
+      `… ${[...this.#activities].map(([id, activity]) => `${id}: ${activity}`).join(' · ')}`,
+    );
   }
 }

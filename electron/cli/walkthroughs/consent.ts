@@ -4,9 +4,10 @@ import { note, requireConsent, type Cli } from '../cli.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
 /**
- * Shows what the file of somebody else gets, and asks. Rights over the host have a question of their own. With `--yes`
- * or without a terminal, they are a warning. Returns whether it gets such rights.
- * @param question null to ask only about rights over the host
+ * Shows the commands and privileges of a walkthrough file that is not part of Quorate, and asks for consent. Rights
+ * over the host need a second confirmation; with `--yes` or without a terminal, they only cause a warning. Returns
+ * whether the walkthrough gets rights over the host.
+ * @param question the general prompt, or null to ask only about rights over the host
  * @throws LabError 'cancelled'
  */
 export async function consentToFile(
@@ -34,7 +35,8 @@ export async function consentToFile(
 }
 
 /**
- * Asks for the recipes of these labs that are folders, so that the walkthrough does not stop at one later.
+ * Asks up front for approval of the recipe folders that these labs use, so that the walkthrough does not stop at one
+ * later.
  * @throws LabError 'input/*' | 'cancelled'
  */
 export async function approveRecipes(

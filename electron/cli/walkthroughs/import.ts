@@ -6,13 +6,15 @@ import { problemLines } from '../../features/walkthroughs/parsing/problems.ts';
 import { readWalkthrough } from '../../features/walkthroughs/parsing/read-walkthrough.ts';
 import { note, type Cli } from '../cli.ts';
 
+/** The options of `quorate walkthrough import`. */
 export interface ImportOptions {
   readonly recipe: string;
   readonly out?: string;
 }
 
 /**
- * Converts a scenario of Killercoda, and says what is left to correct. Never replaces a file.
+ * Runs `quorate walkthrough import`: converts a Killercoda scenario into a walkthrough, and reports what still has to
+ * be corrected by hand. Never overwrites a file.
  * @throws LabError 'input/*'
  */
 export async function importWalkthrough(cli: Cli, path: string, { recipe, out }: ImportOptions): Promise<void> {

@@ -12,14 +12,15 @@ import { beside } from '../../core/recipes/catalogue.ts';
 import { neededRecipe } from '../../features/walkthroughs/needed-recipe.ts';
 import type { ApprovalOptions } from '../recipes/approve.ts';
 
+/** The options of `quorate walkthrough run`. */
 export interface RunOptions extends ApprovalOptions {
   readonly name?: string;
   readonly keep?: true;
 }
 
 /**
- * Plays a walkthrough on a lab of its own, and prints a line for each step. Returns 1 if a command or check is not as
- * it should be, 2 if the file has mistakes.
+ * Runs `quorate walkthrough run`: executes a walkthrough on a new lab, and prints a line for each step. Returns the
+ * exit code: 1 if a command or check did not behave as expected, 2 if the file is invalid.
  */
 export async function runWalkthroughFile(cli: Cli, name: string, options: RunOptions): Promise<number> {
   const path = await pathOf(name);
@@ -46,14 +47,14 @@ export async function runWalkthroughFile(cli: Cli, name: string, options: RunOpt
     ...(options.name === undefined ? {} : { lab: options.name }),
     onProgress: (line) => note(cli, `  ${line}`),
     onStep: (report) => {
-      if (!cli.json) cli.write(`${reportLines(file, report).join('\n')}\n`);
+      if (!cli.json) cli.write(`${formatStepReport(file, report).join('\n')}\n`);
     },
   });
   if (cli.json) print(cli, 'walkthrough-run', { file: path, steps }, () => []);
   return steps.some(({ faults }) => faults.length > 0) ? 1 : 0;
 }
 
-function reportLines(file: string, { step, commands, checks, seconds, faults }: StepReport): readonly string[] {
+function formatStepReport(file: string, { step, commands, checks, seconds, faults }: StepReport): readonly string[] {
   const mark = faults.length === 0 ? '✓' : '✗';
   return [
     `${mark} ${step}: ${commands} ${plural(commands, 'command', 'commands')}, ${checks} ${plural(checks, 'check', 'checks')}, ${seconds.toFixed(1)} s`,

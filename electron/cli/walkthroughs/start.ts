@@ -7,7 +7,7 @@ import { followRun } from '../labs/follow-run.ts';
 import { approveRecipes, consentToFile } from './consent.ts';
 import { withApproval, type ApprovalOptions } from '../recipes/approve.ts';
 
-/** Prints the walkthroughs that are part of Quorate, with the user's progress. */
+/** Runs `quorate walkthrough list`: prints the built-in walkthroughs, with the user's progress. */
 export async function listWalkthroughs(cli: Cli): Promise<void> {
   await cli.client.call('engine.look', {});
   const cards = await firstValue(cli, 'walkthroughs', {}, { what: 'the list of walkthroughs' });
@@ -22,19 +22,22 @@ export async function listWalkthroughs(cli: Cli): Promise<void> {
   );
 }
 
-/** Starts a walkthrough, or continues it, and prints the name of its lab. The app shows its steps. */
+/**
+ * Runs `quorate walkthrough start`: starts or continues a walkthrough, and prints the name of its lab. The app shows
+ * its steps.
+ */
 export async function startWalkthrough(
   cli: Cli,
   target: string,
   options: ApprovalOptions & { readonly lab?: string },
 ): Promise<void> {
   const name = isFile(target) ? resolve(target) : target;
-  const hostRights = isFile(name) && (await consent(cli, name, options));
+  const hostRights = isFile(name) && (await askForConsent(cli, name, options));
   await needEngine(cli);
-  const asked = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
-  const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', asked));
+  const request = { name, confirmed: true, hostRights, ...(options.lab === undefined ? {} : { lab: options.lab }) };
+  const { lab, runId } = await withApproval(cli, options, () => cli.client.call('walkthrough.start', request));
   if (runId !== null) await followRun(cli, runId, { keep: false, lines: false });
-  // It saves the start of the first step, which must not end with this process.
+  // Wait until the backend has taken the snapshot of the first step, which the exit of this process would interrupt.
   const view = await firstValue(
     cli,
     'walkthrough',
@@ -50,15 +53,18 @@ export async function startWalkthrough(
   if (!cli.json) note(cli, `Open ${lab} in the app to continue with "${view?.step.title ?? ''}".`);
 }
 
-/** Returns whether the file gets rights over the host. One with mistakes is refused when it is started. */
-async function consent(cli: Cli, name: string, options: ApprovalOptions & { readonly lab?: string }) {
+/**
+ * Asks for consent to a walkthrough file, and returns whether it gets rights over the host. An invalid file is not
+ * handled here, because starting it fails.
+ */
+async function askForConsent(cli: Cli, name: string, options: ApprovalOptions & { readonly lab?: string }) {
   const file = await firstValue(cli, 'walkthroughFile', { name }, { what: name });
   if (file.walkthrough === null) return false;
   const { lab } = options;
   if (lab !== undefined) await needEngine(cli);
   const existing = lab === undefined ? null : (await cli.client.call('lab.inspect', { lab })).request;
   const hostRights = await consentToFile(cli, file, 'Start it?', { ...options, existing });
-  // The first lab may exist already.
+  // Skip the first lab, which may exist already.
   await approveRecipes(cli, file.labs?.slice(1), options);
   return hostRights;
 }
