@@ -4,8 +4,9 @@
   import { getCapture } from './capture-state.svelte.ts';
   import { captureWords as words } from './words.ts';
 
+  /** A button that opens the packet capture dialog, preset to the traffic between some nodes. */
   interface Props {
-    /** What they send to each other is captured. */
+    /** The nodes whose traffic with each other is captured. */
     nodes: readonly string[];
   }
   let { nodes }: Props = $props();

@@ -14,8 +14,12 @@
   import { getCapture } from './capture-state.svelte.ts';
   import { captureWords } from './words.ts';
 
+  /**
+   * The dialog that starts a packet capture. The user chooses the nodes, the network, a tcpdump filter and a duration,
+   * and sees the equivalent command line.
+   */
   interface Props {
-    /** What the fields begin with. */
+    /** The initial values of the fields. */
     asked: CaptureRequest;
   }
   let { asked }: Props = $props();
@@ -25,20 +29,20 @@
   const captures = getCapture();
   const id = $props.id();
   const names = $derived((lab.live?.nodes ?? []).map(({ name }) => name));
-  const first = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : names }));
+  const initial = untrack(() => ({ ...asked, nodes: asked.nodes.length > 0 ? asked.nodes : names }));
 
-  let chosen = $state([...first.nodes]);
-  let link = $state(first.link === true);
-  let network = $state(first.network ?? null);
-  let filter = $state(first.filter ?? '');
-  let seconds = $state(words.durations.find(([one]) => one === first.seconds)?.[0] ?? captureLimits.seconds.usual);
+  let selectedNodes = $state([...initial.nodes]);
+  let link = $state(initial.link === true);
+  let network = $state(initial.network ?? null);
+  let filter = $state(initial.filter ?? '');
+  let seconds = $state(words.durations.find(([one]) => one === initial.seconds)?.[0] ?? captureLimits.seconds.usual);
   let isStarting = $state(false);
   let error = $state.raw<WireError | null>(null);
   let filterField = $state<HTMLElement | null>(null);
-  const closing = new AbortController();
-  onDestroy(() => closing.abort());
+  const closeAborter = new AbortController();
+  onDestroy(() => closeAborter.abort());
 
-  const nodes = $derived(names.filter((name) => chosen.includes(name)));
+  const nodes = $derived(names.filter((name) => selectedNodes.includes(name)));
   const request = $derived<CaptureRequest>({
     nodes: nodes.length === names.length && nodes.length > 2 ? [] : nodes,
     ...(link && nodes.length > 1 ? { link } : {}),
@@ -46,7 +50,7 @@
     ...(filter.trim() === '' ? {} : { filter: filter.trim() }),
     seconds,
   });
-  const replaced = $derived(captures.capture?.packets ?? 0);
+  const previousPacketCount = $derived(captures.capture?.packets ?? 0);
   const close = () => (captures.asked = null);
 
   async function start(event: SubmitEvent): Promise<void> {
@@ -54,7 +58,7 @@
     if (isStarting || nodes.length === 0) return;
     [isStarting, error] = [true, null];
     try {
-      await lab.client.call('capture.start', { lab: lab.name, ...request }, closing.signal);
+      await lab.client.call('capture.start', { lab: lab.name, ...request }, closeAborter.signal);
       close();
     } catch (thrown) {
       error = toWireError(thrown);
@@ -70,7 +74,7 @@
       {#snippet control({ describedBy })}
         <div class="nodes" role="group" aria-label={words.nodes} aria-describedby={describedBy}>
           {#each names as name (name)}
-            <label><input type="checkbox" value={name} bind:group={chosen} />{name}</label>
+            <label><input type="checkbox" value={name} bind:group={selectedNodes} />{name}</label>
           {/each}
         </div>
         <label><input type="checkbox" disabled={nodes.length < 2} bind:checked={link} />{words.link}</label>
@@ -113,7 +117,7 @@
       {:else if error !== null && error.field !== 'filter'}
         <p class="c-danger"><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></p>
         {#if error.detail}<pre class="listing">{error.detail}</pre>{/if}
-      {:else if replaced > 0}<p class="sub">{words.replaces}</p>{/if}
+      {:else if previousPacketCount > 0}<p class="sub">{words.replaces}</p>{/if}
     </div>
   </form>
   {#snippet actions()}

@@ -6,28 +6,31 @@ import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { captureWords as words } from './words.ts';
 
+/** The views of the dock's Capture tab. */
 export const captureViews = ['packets', 'sequence', 'traffic'] as const;
 
-/** The capture of a lab, which runs in the backend, and what its tab shows. */
+/**
+ * The state of a lab's packet capture, which runs in the backend, and of the capture dialog and the dock's Capture tab.
+ */
 export class CaptureState {
   #capture = $state.raw<CaptureView | null>(null);
   #starting = $state.raw<string | null>(null);
   #isSaving = $state(false);
-  /** What the open dialog began with. Null while it is closed. */
+  /** The initial values of the capture dialog, or null while it is closed. */
   asked = $state.raw<CaptureRequest | null>(null);
   view = $state<(typeof captureViews)[number]>('packets');
 
-  /** @param bringUp shows the tab */
+  /** @param showTab shows the dock's Capture tab */
   constructor(
     private readonly shell: Shell,
     private readonly lab: Pick<LabState, 'client' | 'name' | 'live'>,
-    private readonly bringUp: () => void,
+    private readonly showTab: () => void,
   ) {}
 
   get capture(): CaptureView | null {
     return this.#capture;
   }
-  /** What a new capture is waiting for. */
+  /** The progress message while a new capture is starting, otherwise null. */
   get starting(): string | null {
     return this.#starting;
   }
@@ -35,13 +38,16 @@ export class CaptureState {
     return this.#isSaving;
   }
 
-  /** A capture that begins while the lab is open is shown, also if a walkthrough has started it. */
+  /**
+   * Subscribes to the lab's capture. The tab is shown for any capture that starts while the lab is open, even if a
+   * walkthrough started it. Call it in an `$effect`.
+   */
   readonly watch = (): (() => void) => {
     let isFirst = true;
     return this.lab.client.subscribe('capture', { lab: this.lab.name }, ({ capture, starting }) => {
       const isNew = !isFirst && capture !== null && capture.id !== untrack(() => this.#capture?.id);
       [this.#capture, this.#starting, isFirst] = [capture, starting, false];
-      if (isNew) this.bringUp();
+      if (isNew) this.showTab();
     });
   };
 
@@ -54,12 +60,12 @@ export class CaptureState {
     await this.shell.attempt(this.lab.client.call('capture.stop', { lab: this.lab.name }));
   }
 
-  /** Results keeps it. */
+  /** Closes the capture. It remains available under Results. */
   async discard(): Promise<void> {
     await this.shell.attempt(this.lab.client.call('capture.discard', { lab: this.lab.name }));
   }
 
-  /** Saves the packets so far. */
+  /** Saves the packets captured so far as a pcap file. */
   async save(): Promise<void> {
     if (this.#capture === null || this.#isSaving) return;
     this.#isSaving = true;
@@ -72,7 +78,7 @@ export class CaptureState {
     return savePcap(name, (from) => this.lab.client.call('capture.file', { id, from }));
   }
 
-  /** For the palette. */
+  /** Returns the command palette's entries for starting a capture. */
   actions(): readonly Action[] {
     const nodes = (this.lab.live?.nodes ?? []).map(({ name }): Action => {
       return { id: `capture:${name}`, title: words.on(name), group: name, run: () => this.open({ nodes: [name] }) };
@@ -82,4 +88,5 @@ export class CaptureState {
   }
 }
 
+/** The Svelte context with the open lab's capture state. lab.svelte sets it. */
 export const [getCapture, setCapture] = createContext<CaptureState>();

@@ -10,6 +10,8 @@
   import SequenceView from './sequence-view.svelte';
   import { captureWords as words } from './words.ts';
 
+  // The dock's Capture tab: the status and buttons of the packet capture, and its packet list, sequence diagram or
+  // traffic table.
   const captures = getCapture();
   const capture = $derived(captures.capture);
 </script>
@@ -17,7 +19,7 @@
 {#if capture !== null}
   {@const { request, end } = capture}
   {@const notes = captureNotes(capture)}
-  {@const place = placeAndFilter(request)}
+  {@const scopeText = placeAndFilter(request)}
   <div class="capture">
     <header>
       <div class="row views" role="group" aria-label={words.views.name}>
@@ -27,10 +29,10 @@
           </Button>
         {/each}
       </div>
-      <p class="row state" title={place}>
+      <p class="row state" title={scopeText}>
         <Mark kind={end === null ? 'run' : end.reason === 'failed' ? 'danger' : 'stopped'} size={14} />
         <span class="unseen" role="status">{end === null ? words.running : words.ended}</span>
-        <span class="cut">{words.sum(capture.packets, capture.bytes)} <span class="dim">{place}</span></span>
+        <span class="cut">{words.sum(capture.packets, capture.bytes)} <span class="dim">{scopeText}</span></span>
       </p>
       <div class="row tools">
         <Button small onclick={() => (end === null ? void captures.stop() : captures.open(request))}>

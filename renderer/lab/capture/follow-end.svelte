@@ -3,11 +3,12 @@
   import Button from '../../parts/button.svelte';
   import { captureWords as words } from './words.ts';
 
+  /** A scrolling region of the Capture tab that stays at its end as content arrives, like `tail -f`. */
   interface Props {
     name: string;
-    /** Whether it stays at the end. The user leaves the end by scrolling up. */
+    /** Whether the region follows its end. Scrolling up stops that, and a button resumes it. */
     follows: boolean;
-    /** In CSS pixels. */
+    /** The scroll offset (`top`) and the visible height, in CSS pixels. */
     top?: number;
     height?: number;
     children: Snippet;

@@ -1,39 +1,39 @@
 import { toWireError } from '../../../shared/errors.ts';
 
 /**
- * The response to a question that changes faster than it may be answered. One is asked at a time, and of those that
- * wait only the last.
+ * Holds the response to a request that can change faster than it is answered. One request runs at a time, and of those
+ * submitted meanwhile only the last is sent.
  */
 export class Latest<T> {
   #value = $state.raw<T | null>(null);
   #error = $state.raw<string | null>(null);
   #next: (() => Promise<T>) | null = null;
-  #isAsking = false;
+  #isRunning = false;
 
   get value(): T | null {
     return this.#value;
   }
-  /** Why the last question has failed. */
+  /** The error message of the last request, or null if it succeeded. */
   get error(): string | null {
     return this.#error;
   }
 
-  ask(question: () => Promise<T>): void {
-    this.#next = question;
-    if (!this.#isAsking) void this.#run();
+  ask(request: () => Promise<T>): void {
+    this.#next = request;
+    if (!this.#isRunning) void this.#run();
   }
 
   async #run(): Promise<void> {
-    this.#isAsking = true;
-    for (let question = this.#next; question !== null; question = this.#next) {
+    this.#isRunning = true;
+    for (let request = this.#next; request !== null; request = this.#next) {
       this.#next = null;
       try {
-        this.#value = await question();
+        this.#value = await request();
         this.#error = null;
       } catch (thrown) {
         this.#error = toWireError(thrown).message;
       }
     }
-    this.#isAsking = false;
+    this.#isRunning = false;
   }
 }

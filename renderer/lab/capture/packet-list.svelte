@@ -6,14 +6,15 @@
   import { Latest } from './latest.svelte.ts';
   import { captureWords as words, sinceFirst } from './words.ts';
 
+  /** The Packets view of the dock's Capture tab: a virtualised table with one row per captured packet. */
   interface Props {
     capture: CaptureView;
   }
   let { capture }: Props = $props();
 
-  /** CSS pixels. Only the rows in view are fetched and drawn, with `spare` more at each end. */
-  const rowHeight = 20;
-  const spare = 20;
+  /** Only the visible rows are fetched and drawn, plus `overscanRows` more at each end. */
+  const rowHeightPx = 20;
+  const overscanRows = 20;
   const columns = ['number', 'time', 'from', 'to', 'service', 'bytes', 'text'] as const;
   const lab = getLab();
   const page = new Latest<{ readonly rows: readonly PacketRow[]; readonly total: number }>();
@@ -21,27 +22,34 @@
   let top = $state(0);
   let height = $state(0);
 
-  const count = $derived(Math.min(500, Math.ceil(height / rowHeight) + 2 * spare));
-  const from = $derived(Math.max(0, follows ? capture.packets - count : Math.floor(top / rowHeight) - spare));
+  const count = $derived(Math.min(500, Math.ceil(height / rowHeightPx) + 2 * overscanRows));
+  const from = $derived(Math.max(0, follows ? capture.packets - count : Math.floor(top / rowHeightPx) - overscanRows));
   $effect(() => {
     const [input, total] = [{ id: capture.id, from, count: Math.min(count, capture.packets - from) }, capture.packets];
     if (input.count > 0) page.ask(async () => ({ rows: await lab.client.call('capture.packets', input), total }));
   });
-  // The list grows together with its rows, so that its end is never empty.
+  // Take the total from the fetched page, so that the list grows together with its rows and its end is never blank.
   const { rows, total } = $derived(page.value ?? { rows: [], total: 0 });
-  const width = $derived(Math.max(7, ...capture.conversations.flatMap((one) => [one.from.length, one.to.length])));
+  const nameWidthChars = $derived(
+    Math.max(7, ...capture.conversations.flatMap((one) => [one.from.length, one.to.length])),
+  );
 </script>
 
 {#if page.error !== null}<p class="error c-danger">{page.error}</p>{/if}
 <FollowEnd name={words.views.packets} bind:follows bind:top bind:height>
-  <div role="table" aria-label={words.views.packets} aria-rowcount={total + 1} style="--name:{Math.min(width, 15)}ch">
+  <div
+    role="table"
+    aria-label={words.views.packets}
+    aria-rowcount={total + 1}
+    style="--name:{Math.min(nameWidthChars, 15)}ch"
+  >
     <div class="line head" role="row" aria-rowindex={1}>
       {#each columns as column (column)}<span role="columnheader" class={column}>{words.columns[column]}</span>{/each}
     </div>
     <div
       role="rowgroup"
-      style:height="{total * rowHeight}px"
-      style:padding-top="{((rows[0]?.number ?? 1) - 1) * rowHeight}px"
+      style:height="{total * rowHeightPx}px"
+      style:padding-top="{((rows[0]?.number ?? 1) - 1) * rowHeightPx}px"
     >
       {#each rows as row (row.number)}
         <div class="line" role="row" aria-rowindex={row.number + 1}>

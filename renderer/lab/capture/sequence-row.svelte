@@ -6,9 +6,13 @@
   import { captureWords, fateWords, pauseWords, sinceFirst } from './words.ts';
 
   type Row = Sequence['rows'][number];
+  /**
+   * One row of a capture's sequence diagram: a message as an arrow between two nodes, or a run of routine messages
+   * folded into one band.
+   */
   interface Props {
     row: Row;
-    /** The row above. */
+    /** The previous row, if there is one. */
     before: Row | undefined;
     parties: readonly string[];
     firstMicros: number | null;
@@ -18,8 +22,10 @@
   const words = captureWords.sequence;
   const lanes = $derived((row.type === 'fold' ? row.among : [row.from, row.to]).map((name) => parties.indexOf(name)));
   const [left, right] = $derived([Math.min(...lanes), Math.max(...lanes)]);
-  /** Rows have the same height however long the pause before them was, so the pause is written out. */
-  const pause = $derived(
+  /**
+   * The time since the previous row. It is printed, because all rows have the same height however long the pause was.
+   */
+  const pauseMicros = $derived(
     before === undefined
       ? null
       : Math.max(0, row.micros - (before.type === 'fold' ? before.untilMicros : before.micros)),
@@ -29,7 +35,9 @@
 <li class={row.type === 'fold' ? 'fold' : row.kind}>
   <span class="time">
     <span class="dim">{sinceFirst(row.micros, firstMicros)}</span>
-    {#if pause !== null}<span class={pause >= 500_000 ? 'long' : 'dim'}>{pauseWords(pause)}</span>{/if}
+    {#if pauseMicros !== null}<span class={pauseMicros >= 500_000 ? 'long' : 'dim'}>
+        {pauseWords(pauseMicros)}
+      </span>{/if}
   </span>
   <span class="lanes" style="--left:{left}; --span:{right - left}">
     {#if row.type === 'fold'}

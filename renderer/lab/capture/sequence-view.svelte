@@ -8,27 +8,31 @@
   import SequenceRow from './sequence-row.svelte';
   import { captureWords } from './words.ts';
 
+  /**
+   * The Sequence view of the dock's Capture tab: a sequence diagram of one service's decoded messages, with heartbeats
+   * folded by default.
+   */
   interface Props {
     capture: CaptureView;
   }
   let { capture }: Props = $props();
 
-  /** Rows that are drawn at first, and that each click adds. */
-  const page = 200;
+  /** The number of rows that are drawn at first, and that each click on the button for earlier messages adds. */
+  const pageSize = 200;
   const words = captureWords.sequence;
   const lab = getLab();
   const captures = getCapture();
   const sequence = new Latest<Sequence>();
-  let chosen = $state<string | null>(null);
+  let chosenService = $state<string | null>(null);
   let folds = $state(true);
   let follows = $state(true);
-  /** The index of the first row while the user reads. Null while the diagram follows its end. */
+  /** The index of the first row, fixed when the user scrolls up. It is ignored while the diagram follows its end. */
   let first = $state<number | null>(null);
 
-  const service = $derived(chosen ?? capture.decoded[0] ?? null);
+  const service = $derived(chosenService ?? capture.decoded[0] ?? null);
   const { parties, rows, earlier } = $derived(sequence.value ?? { parties: [], rows: [], earlier: 0 });
   const from = $derived(follows ? null : first);
-  let count = $state(page);
+  let count = $state(pageSize);
 
   $effect(() => {
     void capture.revision;
@@ -37,13 +41,13 @@
     sequence.ask(() => lab.client.call('capture.sequence', input));
   });
 
-  function setFollows(now: boolean): void {
-    if (!now && follows) first = earlier;
-    follows = now;
+  function setFollows(shouldFollow: boolean): void {
+    if (!shouldFollow && follows) first = earlier;
+    follows = shouldFollow;
   }
 
   function showEarlier(): void {
-    [first, follows, count] = [Math.max(0, earlier - page), false, Math.min(count + page, 2000)];
+    [first, follows, count] = [Math.max(0, earlier - pageSize), false, Math.min(count + pageSize, 2000)];
   }
 </script>
 
@@ -59,7 +63,7 @@
       <div class="head">
         <select
           aria-label={captureWords.columns.service}
-          bind:value={() => service, (name) => ([chosen, follows] = [name, true])}
+          bind:value={() => service, (name) => ([chosenService, follows] = [name, true])}
         >
           {#each capture.decoded as name (name)}<option value={name}>{name}</option>{/each}
         </select>
@@ -83,7 +87,7 @@
 
 <style>
   .diagram {
-    /* The lanes give way first, since the text has the terms and the votes. */
+    /* The lanes shrink before the text does, because the text has the terms and the votes. */
     --lane: clamp(72px, calc((100cqw - 344px) / max(var(--parties), 1)), 120px);
     --columns: 120px calc(var(--parties) * var(--lane)) minmax(184px, 1fr);
     min-width: min-content;

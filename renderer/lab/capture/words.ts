@@ -3,16 +3,16 @@ import { byteSize, packetCount } from '../../../shared/text/capture-words.ts';
 import { count, took } from '../../lib/format.ts';
 import { trafficWords } from '../../lib/words/traffic.ts';
 
-/** Seconds since the first packet, e.g. `4.7295`. */
+/** Formats the seconds since the first packet, e.g. `4.7295`. */
 export const sinceFirst = (micros: number, first: number | null): string =>
   ((micros - (first ?? micros)) / 1e6).toFixed(4);
 
-/** The time between two messages, e.g. `+0.3 ms`, `+1.03 s`. */
+/** Formats the time between two messages, e.g. `+0.3 ms` or `+1.03 s`. */
 export function pauseWords(micros: number): string {
   return micros < 99_950 ? `+${(micros / 1000).toFixed(1)} ms` : `+${took(micros / 1000)}`;
 }
 
-/** What has become of a message. Empty if it has arrived as usual. */
+/** Describes a message that was lost or retransmitted. Returns an empty string if it arrived normally. */
 export function fateWords({ fate, micros, ackedMicros }: MessageRow): string {
   if (fate === null) return '';
   const later = ackedMicros === null ? null : `acknowledged after ${took((ackedMicros - micros) / 1000)}`;
@@ -20,7 +20,7 @@ export function fateWords({ fate, micros, ackedMicros }: MessageRow): string {
   return `sent again, ${later ?? 'not acknowledged'}`;
 }
 
-/** Texts of captures. */
+/** The texts of the packet capture dialog and the dock's Capture tab. */
 export const captureWords = {
   item: 'Capture packets…',
   on: (node: string) => `Capture packets on ${node}…`,

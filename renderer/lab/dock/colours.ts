@@ -59,7 +59,7 @@ const names = [
   'brightWhite',
 ] as const;
 
-const matches = (others: string, current: string, border: string) => ({
+const buildMatchColours = (others: string, current: string, border: string) => ({
   matchBackground: others,
   matchOverviewRuler: others,
   activeMatchBackground: current,
@@ -67,13 +67,16 @@ const matches = (others: string, current: string, border: string) => ({
   activeMatchColorOverviewRuler: current,
 });
 
-/** The highlights of a search. xterm only takes `#RRGGBB` here. */
+/** The colours of a terminal's search highlights. xterm only accepts `#RRGGBB` here. */
 export const matchColours = {
-  light: matches('#ffe066', '#ffab40', '#875000'),
-  dark: matches('#6b5300', '#a85400', '#f0b350'),
+  light: buildMatchColours('#ffe066', '#ffab40', '#875000'),
+  dark: buildMatchColours('#6b5300', '#a85400', '#f0b350'),
 } as const;
 
-/** Colours of a terminal in the page's theme. Background and text are the tokens `--term-*`. */
+/**
+ * Builds the xterm theme for the page's light or dark theme. The background and text colours come from the CSS
+ * variables `--term-*`.
+ */
 export function terminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclaration): ITheme {
   const token = (name: string): string => styles.getPropertyValue(name).trim();
   const palette = Object.fromEntries(names.map((name, index) => [name, ansi[theme][index]]));
@@ -85,7 +88,8 @@ export function terminalTheme(theme: 'light' | 'dark', styles: CSSStyleDeclarati
     cursorAccent: token('--term-bg'),
     selectionBackground: token('--accent-soft'),
     selectionForeground: token('--ink'),
-    // A search selects its current match while the terminal has no focus, and a selection covers the highlight.
+    // A search selects its current match while the terminal is unfocused, and the selection covers the highlight, so
+    // both get the same colour.
     selectionInactiveBackground: matchColours[theme].activeMatchBackground,
   };
 }

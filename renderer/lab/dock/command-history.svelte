@@ -8,6 +8,8 @@
   import HistoryEntry from './history-entry.svelte';
   import { dockWords } from './words.ts';
 
+  // The dock's command history tab. It lists the commands that Quorate has run on the lab or, if none are recorded,
+  // shows the script that builds the lab. A button copies that script.
   const words = dockWords.commands;
   const lab = getLab();
   const shell = getShell();
@@ -15,14 +17,14 @@
   let history = $state.raw<LabHistory | null>(null);
   let script = $state.raw<string | null>(null);
   let error = $state.raw<WireError | null>(null);
-  /** The script that is in the clipboard. */
+  /** The script as it was last copied to the clipboard. */
   let copied = $state<string | null>(null);
 
   $effect(() => lab.client.subscribe('history', { lab: lab.name }, (value) => (history = value)));
-  const nodes = $derived(lab.live?.nodes.length ?? 0);
+  const nodeCount = $derived(lab.live?.nodes.length ?? 0);
   $effect(() => {
     // The script changes when a node is added or removed.
-    if (nodes > 0) void load();
+    if (nodeCount > 0) void load();
   });
   async function load(): Promise<void> {
     try {
@@ -49,17 +51,20 @@
     return entries.some(({ kind }) => kind === 'deploy') ? words.all : words.withoutDeploy;
   });
 
-  /** Shows the newest entry, unless the user has scrolled away from it. */
+  /** An attachment that keeps the list scrolled to the newest entry, unless the user has scrolled up. */
   function followEnd(list: HTMLElement): () => void {
-    let seen = { top: 0, isAtEnd: true };
-    const note = () => {
-      // A list that has grown since it was scrolled is no longer at its end, although the user did nothing.
+    let scrollState = { top: 0, isAtEnd: true };
+    const onScroll = () => {
+      // Growth alone moves the list away from its end, so only scrolling up stops the following.
       const isAtEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 8;
-      seen = { top: list.scrollTop, isAtEnd: isAtEnd || (seen.isAtEnd && list.scrollTop >= seen.top) };
+      scrollState = {
+        top: list.scrollTop,
+        isAtEnd: isAtEnd || (scrollState.isAtEnd && list.scrollTop >= scrollState.top),
+      };
     };
-    const observer = new ResizeObserver(() => seen.isAtEnd && list.scrollTo({ top: list.scrollHeight }));
+    const observer = new ResizeObserver(() => scrollState.isAtEnd && list.scrollTo({ top: list.scrollHeight }));
     for (const part of [list, ...list.children]) observer.observe(part);
-    list.addEventListener('scroll', note);
+    list.addEventListener('scroll', onScroll);
     return () => observer.disconnect();
   }
 </script>

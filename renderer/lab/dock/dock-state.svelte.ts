@@ -23,16 +23,19 @@ import {
 import type { TerminalChoices, TerminalOptions } from './terminal-options.svelte.ts';
 import { dockWords } from './words.ts';
 
-/** The dock of one lab: its tabs and shells, and whether the user types in all shells at once. */
+/**
+ * The state of a lab's dock, the panel at the bottom of the screen: its tabs, its shell sessions, and whether typing is
+ * broadcast to all shells.
+ */
 export class DockState {
   #tabs = $state.raw<Tabs>(noTabs);
   #broadcast = $state(false);
-  /** Key of the shell with the search bar. */
+  /** The key of the shell whose search bar is open, or null. */
   finding = $state<string | null>(null);
   readonly tabs: Tabs;
   readonly sessions = new SvelteMap<string, Session>();
   private readonly client: Client;
-  /** Name of the lab. */
+  /** The name of the lab. */
   private readonly lab: string;
 
   constructor(
@@ -50,72 +53,72 @@ export class DockState {
     this.client = client;
     this.lab = name;
     this.#tabs = readStored(storage, name, 'dock', tabsSchema) ?? noTabs;
-    for (const { key, node } of this.#tabs.shells) this.#session(key, node);
+    for (const { key, node } of this.#tabs.shells) this.#createSession(key, node);
   }
 
   get broadcast(): boolean {
     return this.#broadcast;
   }
 
-  /** Whether it shows only its tabs, or the recorder. Anything else needs room to work. */
+  /** Whether the dock needs little height, because it shows only its tab bar or the flight recorder. */
   get isLow(): boolean {
     const { left, right } = this.tabs;
     const isRecorder = left === 'recorder' && right === null && !this.#broadcast;
     return !this.screen.sizes.dockShown || (isRecorder && !this.screen.isDockMaximised);
   }
 
-  #keep(tabs: Tabs): void {
+  #storeTabs(tabs: Tabs): void {
     this.#tabs = tabs;
     keepStored(this.storage, this.lab, 'dock', tabs);
   }
 
-  #session(key: string, node: string): Session {
+  #createSession(key: string, node: string): Session {
     const session = new Session(
       this.client,
       this.lab,
       node,
       key,
       {
-        onTyped: (from, data) => this.#typed(from, data),
+        onTyped: (from, data) => this.#forwardInput(from, data),
         onLink: (uri) => void openLink(this.shell, uri),
         onKey: this.onKey,
       },
-      { ...this.options.chosen, theme: this.#theme() },
+      { ...this.options.chosen, theme: this.#buildTheme() },
     );
     this.sessions.set(key, session);
     return session;
   }
 
-  #theme() {
+  #buildTheme() {
     return terminalTheme(this.shell.theme.shown, getComputedStyle(document.documentElement));
   }
 
-  /** Call it when the page's theme has changed. */
+  /** Applies the page's theme to all terminals. Call it when the theme has changed. */
   recolour(): void {
-    const theme = this.#theme();
+    const theme = this.#buildTheme();
     for (const session of this.sessions.values()) session.terminal.options.theme = theme;
   }
 
-  /** Switches something on or off in all terminals, also in those that are opened later. */
+  /** Toggles a terminal option in all terminals, including those that are opened later. */
   toggleOption(option: keyof TerminalChoices): void {
     this.options.toggle(option);
     for (const session of this.sessions.values()) session.terminal.options[option] = this.options.chosen[option];
   }
 
-  #typed(from: Session, data: string): void {
-    const all = this.#broadcast ? this.sessions.values() : [from];
-    for (const session of all) session.write(data);
+  #forwardInput(from: Session, data: string): void {
+    const targets = this.#broadcast ? this.sessions.values() : [from];
+    for (const session of targets) session.write(data);
   }
 
   /**
-   * Shows the first shell on a node, or a new one if there is none, and gives it the focus.
-   * @param except keys of shells
+   * Shows and focuses the first shell on a node, or a new one if there is none.
+   * @param except the keys of shells that must not be reused
    */
   openShell(node: string, except: readonly string[] = []): Session {
-    const there = this.#tabs.shells.find((shell) => shell.node === node && !except.includes(shell.key));
-    if (there === undefined) return this.newShell(node);
-    this.show(there.key);
-    const session = this.sessions.get(there.key) ?? this.#session(there.key, node);
+    const existing = this.#tabs.shells.find((shell) => shell.node === node && !except.includes(shell.key));
+    if (existing === undefined) return this.newShell(node);
+    this.show(existing.key);
+    const session = this.sessions.get(existing.key) ?? this.#createSession(existing.key, node);
     session.focus();
     return session;
   }
@@ -123,21 +126,21 @@ export class DockState {
   /** Opens another shell on a node. */
   newShell(node: string): Session {
     const key = crypto.randomUUID();
-    const session = this.#session(key, node);
-    this.#keep(addShell(this.#tabs, key, node));
+    const session = this.#createSession(key, node);
+    this.#storeTabs(addShell(this.#tabs, key, node));
     return session;
   }
 
-  #addQuietly(node: string): void {
+  #addShellInBackground(node: string): void {
     const key = crypto.randomUUID();
-    this.#session(key, node);
-    this.#keep(addShell(this.#tabs, key, node, true));
+    this.#createSession(key, node);
+    this.#storeTabs(addShell(this.#tabs, key, node, true));
   }
 
   show(id: string): void {
-    // Nobody types in terminals that are hidden.
+    // Showing another kind of tab hides the terminals, so stop broadcasting to them.
     if (!this.sessions.has(id)) this.#broadcast = false;
-    this.#keep(showTab(this.#tabs, id));
+    this.#storeTabs(showTab(this.#tabs, id));
   }
   /** Shows the n-th tab, counted from 1. Returns its id. */
   showNth(n: number): string | null {
@@ -145,24 +148,27 @@ export class DockState {
     if (id !== null) this.show(id);
     return id;
   }
-  /** Splits or unsplits the dock. A single shell gets a second one beside it. @param nodes those that are running */
+  /**
+   * Splits or unsplits the dock. If there is only one shell, a second one is opened beside it, on the next node.
+   * @param nodes the running nodes
+   */
   split(nodes: readonly string[]): void {
     const [only, ...others] = this.#tabs.shells;
     if (this.#tabs.right === null && only?.key === this.#tabs.left && others.length === 0)
-      this.#addQuietly(nodes[(nodes.indexOf(only.node) + 1) % nodes.length] ?? only.node);
-    this.#keep(toggleSplit(this.#tabs));
+      this.#addShellInBackground(nodes[(nodes.indexOf(only.node) + 1) % nodes.length] ?? only.node);
+    this.#storeTabs(toggleSplit(this.#tabs));
   }
   move(key: string, by: -1 | 1): void {
-    this.#keep(moveShell(this.#tabs, key, by));
+    this.#storeTabs(moveShell(this.#tabs, key, by));
   }
 
-  /** Closes a shell. Asks first if a command is running in it. */
+  /** Closes a shell, after confirmation if a command is running in it. */
   async close(key: string): Promise<void> {
     const words = dockWords.closeBusy;
     const session = this.sessions.get(key);
     const terminalId = session?.terminalId ?? null;
     if (session !== undefined && terminalId !== null && (session.state === 'open' || session.state === 'waiting')) {
-      // If this is unknown, only a shell is lost.
+      // If the check fails, close without asking: no more than a shell is lost.
       const { busy, command } = await this.client
         .call('terminal.busy', { terminalId })
         .catch(() => ({ busy: false, command: '' }));
@@ -179,19 +185,22 @@ export class DockState {
       if (!agreed) return;
       void this.client.call('terminal.close', { terminalId }).catch(() => undefined);
     }
-    this.#keep(closeShell(this.#tabs, key));
+    this.#storeTabs(closeShell(this.#tabs, key));
     this.sessions.delete(key);
     session?.dispose();
     if (this.sessions.size === 0) this.#broadcast = false;
   }
 
-  /** Starts or stops typing in all terminals. Opens one on each of these nodes that has none. */
+  /**
+   * Starts or stops broadcasting typed input to all terminals. Starting opens a shell on each of `nodes` that has none.
+   */
   toggleBroadcast(nodes: readonly string[]): void {
     this.#broadcast = !this.#broadcast;
     if (!this.#broadcast) return;
-    for (const node of nodes) if (!this.#tabs.shells.some((shell) => shell.node === node)) this.#addQuietly(node);
-    this.#keep(sortShells(this.#tabs));
-    // The next keys are meant for the shells, not for shortcuts of the lab.
+    for (const node of nodes)
+      if (!this.#tabs.shells.some((shell) => shell.node === node)) this.#addShellInBackground(node);
+    this.#storeTabs(sortShells(this.#tabs));
+    // Focus a shell, so that the next keys do not trigger the lab's shortcuts.
     const { left, shells } = this.#tabs;
     const key = this.sessions.has(left) ? left : shells[0]?.key;
     if (key === undefined) return;

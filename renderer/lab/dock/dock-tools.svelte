@@ -12,6 +12,7 @@
   import type { DockState } from './dock-state.svelte.ts';
   import { dockWords as words } from './words.ts';
 
+  /** The buttons at the right of the dock's tab bar: type in all terminals, search, split, maximise and hide. */
   interface Props {
     dock: DockState;
   }
@@ -19,13 +20,13 @@
 
   const lab = getLab();
   const shown = $derived(lab.sizes.dockShown);
-  const open = $derived([...dock.sessions.values()].filter(({ state }) => state === 'open').length);
+  const openShellCount = $derived([...dock.sessions.values()].filter(({ state }) => state === 'open').length);
   const split = $derived(dock.tabs.right !== null);
   const running = $derived(lab.live?.nodes.filter((node) => node.state === 'running').map((node) => node.name) ?? []);
 </script>
 
 <span class="tools">
-  {#if dock.broadcast}<b class="all" role="status">{words.typingInAll(open)}</b>{/if}
+  {#if dock.broadcast}<b class="all" role="status">{words.typingInAll(openShellCount)}</b>{/if}
   <button
     class="tool"
     aria-pressed={dock.broadcast}

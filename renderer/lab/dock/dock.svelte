@@ -15,9 +15,13 @@
   import ShellView from './shell-view.svelte';
   import TabBar from './tab-bar.svelte';
   import { sideOf, tabIds, tabTitle } from './tabs.ts';
-  import TerminalMenu, { type MenuOf } from './terminal-menu.svelte';
+  import TerminalMenu, { type TerminalMenuTarget } from './terminal-menu.svelte';
   import { dockWords as words } from './words.ts';
 
+  /**
+   * The dock at the bottom of the lab screen. Its tabs hold the shells, the flight recorder, the logs, the command
+   * history and, if available, the trace and the packet capture.
+   */
   interface Props {
     dock: DockState;
     recorder: Snippet;
@@ -26,7 +30,7 @@
 
   const lab = getLab();
 
-  let menu = $state.raw<MenuOf | null>(null);
+  let menu = $state.raw<TerminalMenuTarget | null>(null);
 
   const shown = $derived(lab.sizes.dockShown);
   const tabs = $derived(dock.tabs);
@@ -42,12 +46,15 @@
       },
     })),
   );
-  /** While the user types in all terminals, all of them are shown. */
-  const placeOf = (id: string) => {
+  /**
+   * Returns where a tab is shown (`left`, `right` or `all`), or null if it is hidden. While typing is broadcast, all
+   * terminals are shown and nothing else.
+   */
+  const getPlacement = (id: string) => {
     if (!shown) return null;
     return dock.broadcast ? (dock.sessions.has(id) ? 'all' : null) : sideOf(tabs, id);
   };
-  /** Terminals side by side; from five on in two rows. */
+  /** The number of columns while all terminals are shown: up to four share one row, and more take two rows. */
   const columns = $derived(dock.sessions.size <= 4 ? dock.sessions.size : Math.ceil(dock.sessions.size / 2));
 
   function show(id: string, focus = false): void {
@@ -59,7 +66,7 @@
 
 <section class="dock" class:hidden={!shown} data-region="dock" aria-label={words.name}>
   <div class="tabs">
-    <TabBar {dock} isShown={(id) => placeOf(id) !== null} onShow={show}>
+    <TabBar {dock} isShown={(id) => getPlacement(id) !== null} onShow={show}>
       <Menu items={newShells} name={words.newTerminal} align="start">
         {#snippet trigger()}<Icon icon={Plus} size={14} />{words.terminal}{/snippet}
       </Menu>
@@ -69,27 +76,27 @@
   <div class="panes" class:split={tabs.right !== null} class:together={dock.broadcast} style="--columns:{columns}">
     {#each tabIds(tabs) as id (id)}
       {@const session = dock.sessions.get(id)}
-      {@const place = placeOf(id)}
+      {@const placement = getPlacement(id)}
       <div
         id="panel-{id}"
-        class="pane {place ?? 'away'}"
+        class="pane {placement ?? 'away'}"
         class:fitted={id === 'recorder' && dock.isLow}
         class:broadcast={dock.broadcast && session !== undefined}
         role="tabpanel"
         aria-label={tabTitle(tabs, id)}
-        inert={place === null}
+        inert={placement === null}
       >
         {#if session !== undefined}
           <ShellView
             {session}
-            shown={place !== null}
-            title={place === 'all' ? tabTitle(tabs, id) : null}
+            shown={placement !== null}
+            title={placement === 'all' ? tabTitle(tabs, id) : null}
             onMenu={(at) => (menu = { session, at })}
             onReopen={() => {
               void dock.close(id).then(() => dock.newShell(session.node));
             }}
           />
-          {#if dock.finding === id && place !== null}
+          {#if dock.finding === id && placement !== null}
             <FindBar
               {session}
               onClose={() => {
@@ -98,11 +105,11 @@
               }}
             />
           {/if}
-        {:else if place !== null && id === 'recorder'}{@render recorder()}
-        {:else if place !== null && id === 'history'}<CommandHistory />
-        {:else if place !== null && id === 'trace'}<TraceTab />
-        {:else if place !== null && id === 'capture'}<CaptureTab />
-        {:else if place !== null && id === 'logs'}<Logs />
+        {:else if placement !== null && id === 'recorder'}{@render recorder()}
+        {:else if placement !== null && id === 'history'}<CommandHistory />
+        {:else if placement !== null && id === 'trace'}<TraceTab />
+        {:else if placement !== null && id === 'capture'}<CaptureTab />
+        {:else if placement !== null && id === 'logs'}<Logs />
         {/if}
       </div>
     {/each}
@@ -149,7 +156,7 @@
     min-height: 0;
     overflow: hidden;
   }
-  /* The events under the recorder's cursor stand above it. */
+  /* The list of events at the recorder's cursor extends above the pane. */
   .panes:has(.fitted) {
     overflow: visible;
   }
@@ -159,7 +166,7 @@
     min-width: 0;
     background: var(--term-bg);
   }
-  /* Its lanes decide the height of the dock. */
+  /* The recorder's lanes determine the height of the dock. */
   .pane.fitted {
     position: relative;
   }

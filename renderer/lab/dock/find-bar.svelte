@@ -10,6 +10,7 @@
   import { highlightLimit, type Session } from './session.svelte.ts';
   import { dockWords } from './words.ts';
 
+  /** The search bar over a terminal in the dock. It highlights the matches in the scrollback and steps through them. */
   interface Props {
     session: Session;
     onClose: () => void;
@@ -20,28 +21,31 @@
   const shell = getShell();
   let text = $state('');
   let field = $state<HTMLInputElement | null>(null);
-  /** `index` is -1 if the selected match is not among the first {@link highlightLimit}. */
-  let found = $state.raw<{ readonly index: number; readonly count: number } | null>(null);
+  /**
+   * The selected match and the number of matches. `index` is -1 if the selected match is not among the first
+   * {@link highlightLimit}.
+   */
+  let matches = $state.raw<{ readonly index: number; readonly count: number } | null>(null);
   const result = $derived.by(() => {
-    if (found === null || text === '') return '';
-    if (found.count === 0) return words.none;
-    return found.count >= highlightLimit ? words.many(highlightLimit) : words.count(found.index + 1, found.count);
+    if (matches === null || text === '') return '';
+    if (matches.count === 0) return words.none;
+    return matches.count >= highlightLimit ? words.many(highlightLimit) : words.count(matches.index + 1, matches.count);
   });
 
   onMount(() => {
     field?.focus();
     const results = session.search.onDidChangeResults(({ resultIndex: index, resultCount: count }) => {
-      found = { index, count };
+      matches = { index, count };
     });
     return () => {
       results.dispose();
       session.search.clearDecorations();
     };
   });
-  function find(way: 'next' | 'previous', incremental = false): void {
+  function find(direction: 'next' | 'previous', incremental = false): void {
     if (text === '') return session.search.clearDecorations();
     const options = { decorations: matchColours[shell.theme.shown], incremental };
-    if (way === 'next') session.search.findNext(text, options);
+    if (direction === 'next') session.search.findNext(text, options);
     else session.search.findPrevious(text, options);
   }
   function onkeydown(event: KeyboardEvent): void {

@@ -1,14 +1,20 @@
-/** Whether a WebGL renderer with this name uses a GPU. Software renderers are slower than the DOM. */
+/**
+ * Whether a WebGL renderer with this name uses a GPU. Terminals use WebGL only then, because software WebGL is slower
+ * than xterm's DOM renderer.
+ */
 export function isGpu(renderer: string): boolean {
   return renderer !== '' && !/swiftshader|llvmpipe|softpipe|software|basic render|virgl/i.test(renderer);
 }
 
 let renderer: string | undefined;
 
-/** Asks only once, since a WebGL context is slow to create and a page may only have a few. */
-export const hasGpu = (): boolean => isGpu((renderer ??= rendererName()));
+/**
+ * Whether this browser has hardware WebGL. The result is cached, because a WebGL context is slow to create and a page
+ * may only have a few.
+ */
+export const hasGpu = (): boolean => isGpu((renderer ??= readRendererName()));
 
-function rendererName(): string {
+function readRendererName(): string {
   const context = document.createElement('canvas').getContext('webgl2');
   const info = context?.getExtension('WEBGL_debug_renderer_info');
   const name: unknown = info ? context?.getParameter(info.UNMASKED_RENDERER_WEBGL) : '';

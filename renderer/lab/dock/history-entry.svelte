@@ -5,6 +5,10 @@
   import RichText from '../../parts/rich-text.svelte';
   import { dockWords } from './words.ts';
 
+  /**
+   * One operation in the dock's command history, such as a deploy, with each of its commands, where it ran and how long
+   * it took.
+   */
   interface Props {
     entry: HistoryEntry;
   }
@@ -19,7 +23,7 @@
     undone: 'stopped',
     interrupted: 'warn',
   };
-  const duration = ({ startedAt, endedAt }: HistoryRow | HistoryEntry) =>
+  const formatElapsed = ({ startedAt, endedAt }: HistoryRow | HistoryEntry) =>
     endedAt === null ? '' : took(endedAt - startedAt);
 </script>
 
@@ -28,8 +32,8 @@
     <time>{moment(entry.startedAt, Date.now())}</time>
     <b>{entry.title}</b>
     {#if entry.state !== 'done'}<span class="t12 {entry.state}">{words.state[entry.state]}</span>{/if}
-    <!-- The time of a single command is in its row. -->
-    {#if entry.rows.length > 1}<span class="took right">{duration(entry)}</span>{/if}
+    <!-- An entry with a single command shows the duration only in that command's row. -->
+    {#if entry.rows.length > 1}<span class="took right">{formatElapsed(entry)}</span>{/if}
   </div>
   {#each entry.rows as row, index (index)}
     <div class="command">
@@ -40,7 +44,7 @@
         {#each row.lines as line, at (at)}<code class="cut" title={line}>{line}</code>{/each}
       </span>
       <span class="took">
-        {duration(row)}
+        {formatElapsed(row)}
         {#if row.lines.length > 1 && row.endedAt !== null}<br />{words.together(row.lines.length)}{/if}
       </span>
     </div>

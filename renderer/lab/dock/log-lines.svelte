@@ -5,41 +5,52 @@
   import Button from '../../parts/button.svelte';
   import { dockWords } from './words.ts';
 
+  /**
+   * The scrolling list of log lines in the dock's Logs tab. It follows new lines until the user scrolls up, or starts
+   * at a marked line, and draws the lines a page at a time.
+   */
   interface Props {
-    /** Oldest first. */
+    /** The lines, oldest first. */
     lines: readonly LogLine[];
     name: string;
-    /** See `LogBatch`. */
+    /** The time from which the lines are complete, or null if no earlier ones are missing. See `LogBatch`. */
     completeFrom: number | null;
-    /** The line to begin at, instead of the newest. */
+    /** The line to highlight and scroll to, instead of following the newest. */
     marked: LogLine | null;
     onFollow: () => void;
   }
   let { lines, name, completeFrom, marked, onFollow }: Props = $props();
 
-  /** Lines that are drawn at first, and that each click adds. */
-  const page = 300;
+  /** The number of lines that are drawn at first, and that each click on Earlier or Later adds. */
+  const pageSize = 300;
   const words = dockWords.log;
   let list = $state<HTMLElement | null>(null);
-  let most = $state(page);
-  const markedAt = untrack(() => (marked === null ? -1 : lines.indexOf(marked)));
-  /** The lines when the user scrolled up. They stay, so that the text does not move while it is read. */
-  let held = $state.raw<readonly LogLine[] | null>(markedAt === -1 ? null : untrack(() => lines));
-  /** Lines at the end that are not drawn, because the marked one is far before them. */
-  let later = $state(markedAt === -1 ? 0 : Math.max(0, untrack(() => lines.length) - markedAt - page / 2));
+  let maxShown = $state(pageSize);
+  const markedIndex = untrack(() => (marked === null ? -1 : lines.indexOf(marked)));
+  /**
+   * The lines as they were when the user scrolled up, so that the text does not move while it is read. Null while
+   * following.
+   */
+  let frozenLines = $state.raw<readonly LogLine[] | null>(markedIndex === -1 ? null : untrack(() => lines));
+  /** The number of lines at the end that are not drawn, because the marked line is far before them. */
+  let hiddenLaterCount = $state(
+    markedIndex === -1 ? 0 : Math.max(0, untrack(() => lines.length) - markedIndex - pageSize / 2),
+  );
 
-  const all = $derived(held === null ? lines : held.slice(0, held.length - later));
-  const shown = $derived(all.slice(-most));
+  const availableLines = $derived(
+    frozenLines === null ? lines : frozenLines.slice(0, frozenLines.length - hiddenLaterCount),
+  );
+  const shown = $derived(availableLines.slice(-maxShown));
   const nodeWidth = $derived(Math.max(...shown.map(({ node }) => node.length)));
   const fileWidth = $derived(Math.max(...shown.map(({ file }) => file.length)));
 
-  const toEnd = () => held === null && list?.scrollTo({ top: list.scrollHeight });
+  const scrollToEnd = () => frozenLines === null && list?.scrollTo({ top: list.scrollHeight });
   $effect(() => {
     void shown;
-    toEnd();
+    scrollToEnd();
   });
   $effect(() => {
-    const sizes = new ResizeObserver(toEnd);
+    const sizes = new ResizeObserver(scrollToEnd);
     if (list !== null) sizes.observe(list);
     return () => sizes.disconnect();
   });
@@ -47,47 +58,47 @@
   onMount(() => {
     const line = list?.querySelector<HTMLElement>('.marked');
     if (line === null || line === undefined) return;
-    // `scrollIntoView` would also move the page around the list.
+    // Use `scrollTo`, because `scrollIntoView` would also scroll the page around the list.
     list?.scrollTo({ top: line.offsetTop - Math.max(0, list.clientHeight - line.offsetHeight) / 2 });
   });
 
-  let top = 0;
+  let lastScrollTop = 0;
   function onScroll({
     currentTarget: { scrollTop, scrollHeight, clientHeight },
   }: {
     currentTarget: HTMLElement;
   }): void {
-    if (markedAt !== -1) return;
-    if (scrollHeight - scrollTop - clientHeight < 8) held = null;
-    else if (scrollTop < top) held ??= lines;
-    top = scrollTop;
+    if (markedIndex !== -1) return;
+    if (scrollHeight - scrollTop - clientHeight < 8) frozenLines = null;
+    else if (scrollTop < lastScrollTop) frozenLines ??= lines;
+    lastScrollTop = scrollTop;
   }
 
   async function showEarlier(): Promise<void> {
     const below = (list?.scrollHeight ?? 0) - (list?.scrollTop ?? 0);
-    held ??= lines;
-    most += page;
+    frozenLines ??= lines;
+    maxShown += pageSize;
     await tick();
     list?.scrollTo({ top: list.scrollHeight - below });
     list?.focus();
   }
 
   function showLater(): void {
-    const more = Math.min(page, later);
-    later -= more;
-    most += more;
+    const more = Math.min(pageSize, hiddenLaterCount);
+    hiddenLaterCount -= more;
+    maxShown += more;
     list?.focus();
   }
 
   function follow(): void {
     onFollow();
-    held = null;
-    later = 0;
-    most = page;
+    frozenLines = null;
+    hiddenLaterCount = 0;
+    maxShown = pageSize;
     list?.focus();
   }
 
-  const timeOf = (at: number) => `${clockTime(at)}.${String(at % 1000).padStart(3, '0')}`;
+  const formatTime = (at: number) => `${clockTime(at)}.${String(at % 1000).padStart(3, '0')}`;
 </script>
 
 <!-- A region that scrolls must be reachable by keyboard. -->
@@ -102,20 +113,20 @@
   tabindex="0"
   onscroll={onScroll}
 >
-  {#if all.length > most}
-    <Button small onclick={() => void showEarlier()}>{words.earlier(all.length - most)}</Button>
+  {#if availableLines.length > maxShown}
+    <Button small onclick={() => void showEarlier()}>{words.earlier(availableLines.length - maxShown)}</Button>
   {:else if completeFrom !== null}<p class="sub">{words.missing(clockTime(completeFrom))}</p>{/if}
   {#each shown as line (line)}
     <div class="line {line.level}" class:marked={line === marked} aria-current={line === marked || undefined}>
-      <span class="time">{line.untimed ? '' : timeOf(line.at)}</span>
+      <span class="time">{line.untimed ? '' : formatTime(line.at)}</span>
       <span class="node">{line.node}</span>
       <span class="file">{line.file}</span>
       <span class="text">{line.text}</span>
     </div>
   {/each}
-  {#if later > 0}<Button small onclick={showLater}>{words.later(later)}</Button>{/if}
+  {#if hiddenLaterCount > 0}<Button small onclick={showLater}>{words.later(hiddenLaterCount)}</Button>{/if}
 </div>
-{#if held !== null}
+{#if frozenLines !== null}
   <footer><Button small onclick={follow}>{words.follow}</Button></footer>
 {/if}
 

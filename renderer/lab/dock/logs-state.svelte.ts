@@ -2,17 +2,20 @@ import { createContext } from 'svelte';
 import type { LogLevel } from '../../../shared/model/logs.ts';
 import type { Quote } from '../../../shared/model/quote.ts';
 
-/** What the tab Logs shows. */
+/**
+ * The filters of the dock's Logs tab. Other parts of the lab screen use it to open the tab at a node or at a quoted
+ * error.
+ */
 export class LogsState {
-  /** Null for all. */
+  /** The node whose lines are shown, or null for all nodes. Likewise for `file`. */
   node = $state<string | null>(null);
   file = $state<string | null>(null);
   level = $state<LogLevel>('debug');
   text = $state('');
-  /** The error whose line is scrolled to and marked. */
+  /** The quoted error whose line is scrolled to and highlighted, or null. */
   wanted = $state.raw<Quote | null>(null);
 
-  constructor(private readonly bringUp: () => void) {}
+  constructor(private readonly showTab: () => void) {}
 
   /** Shows the newest lines of a node. */
   open(node: string): void {
@@ -21,18 +24,19 @@ export class LogsState {
 
   /** Shows an error among the other lines of its log. */
   openAt(quote: Quote): void {
-    // A copy, so that the same link scrolls there again.
+    // Copy the quote, so that clicking the same link again counts as a change and scrolls there again.
     this.#show(quote.node, { ...quote });
   }
 
-  #show(node: string, wanted: Quote | null): void {
+  #show(node: string, quote: Quote | null): void {
     this.node = node;
-    this.file = wanted?.log?.file ?? null;
+    this.file = quote?.log?.file ?? null;
     this.level = 'debug';
     this.text = '';
-    this.wanted = wanted;
-    this.bringUp();
+    this.wanted = quote;
+    this.showTab();
   }
 }
 
+/** The Svelte context with the state of the Logs tab. lab.svelte sets it. */
 export const [getLogs, setLogs] = createContext<LogsState>();

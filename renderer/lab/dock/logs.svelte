@@ -9,16 +9,18 @@
   import { quotedLine } from './quoted-line.ts';
   import { dockWords } from './words.ts';
 
+  // The dock's Logs tab: the merged log lines of all nodes, with filters for node, file, level and text. While a past
+  // view is shown, the lines end at its time.
   const words = dockWords.log;
   const lab = getLab();
-  const chosen = getLogs();
-  const { node, file, level, text, wanted } = $derived(chosen);
+  const logsState = getLogs();
+  const { node, file, level, text, wanted } = $derived(logsState);
   let logs = $state.raw<LogBatch | null>(null);
   let error = $state.raw<WireError | null>(null);
 
   const createdAt = $derived(lab.live?.createdAt);
   $effect(() => {
-    // A walkthrough can replace the lab by one with the same name.
+    // Resubscribe if the creation time changes, because a walkthrough can replace the lab with one of the same name.
     void createdAt;
     let joined: LogBatch | null = null;
     const onBatch = (batch: LogBatch) => {
@@ -28,7 +30,7 @@
     return lab.client.subscribe('logs', { lab: lab.name }, onBatch, (ended) => (error = ended));
   });
 
-  /** The lines of the wanted log that are older than those in `logs`. Null until they were read. */
+  /** If the quoted line is too old to be in `logs`, the older lines of its log file. Null until they have been read. */
   let older = $state.raw<readonly LogLine[] | null>(null);
   const isTooOld = $derived(logs !== null && wanted !== null && quotedLine(logs.lines, wanted) === null);
   $effect(() => {
@@ -44,33 +46,33 @@
     const stop = untrack(() => lab.client.subscribe('logs', input, onBatch, () => (older ??= [])));
     return stop;
   });
-  const all = $derived(older === null ? (logs?.lines ?? []) : byTime([...older, ...(logs?.lines ?? [])]));
-  const marked = $derived(wanted === null ? null : quotedLine(all, wanted));
+  const allLines = $derived(older === null ? (logs?.lines ?? []) : byTime([...older, ...(logs?.lines ?? [])]));
+  const marked = $derived(wanted === null ? null : quotedLine(allLines, wanted));
 
-  // The lines of a node that was removed stay.
+  // The nodes in the filter include removed nodes whose lines remain.
   const nodes = $derived([
     ...new Set([...(lab.live?.nodes ?? []).map(({ name }) => name), ...(logs?.lines ?? []).map((line) => line.node)]),
   ]);
-  const of = $derived(node !== null && nodes.includes(node) ? node : null);
+  const shownNode = $derived(node !== null && nodes.includes(node) ? node : null);
   const until = $derived(lab.past.shown === null ? null : Math.max(lab.past.shown, marked?.at ?? 0));
-  const filter = $derived({ node: of, file, level, text, until, wanted, marked });
-  const lines = $derived(filterLogs(all, filter));
-  const notes = $derived((logs?.notes ?? []).filter((note) => note.node === of || note.failed));
-  const isFiltered = $derived(of !== null || file !== null || level !== 'debug' || text.trim() !== '');
-  const from = $derived(logs?.completeFrom ?? null);
+  const filter = $derived({ node: shownNode, file, level, text, until, wanted, marked });
+  const lines = $derived(filterLogs(allLines, filter));
+  const notes = $derived((logs?.notes ?? []).filter((note) => note.node === shownNode || note.failed));
+  const isFiltered = $derived(shownNode !== null || file !== null || level !== 'debug' || text.trim() !== '');
+  const completeFrom = $derived(logs?.completeFrom ?? null);
 </script>
 
 <div class="logs">
   <header>
-    <select aria-label={words.node} bind:value={() => of, (name) => (chosen.node = name)}>
+    <select aria-label={words.node} bind:value={() => shownNode, (name) => (logsState.node = name)}>
       <option value={null}>{words.allNodes}</option>
       {#each nodes as name (name)}<option value={name}>{name}</option>{/each}
     </select>
-    <select aria-label={words.file} bind:value={chosen.file}>
+    <select aria-label={words.file} bind:value={logsState.file}>
       <option value={null}>{words.allFiles}</option>
       {#each logs?.files ?? [] as name (name)}<option value={name}>{name}</option>{/each}
     </select>
-    <select aria-label={words.level} bind:value={chosen.level}>
+    <select aria-label={words.level} bind:value={logsState.level}>
       {#each Object.entries(words.levels) as [value, title] (value)}<option {value}>{title}</option>{/each}
     </select>
     <input
@@ -78,7 +80,7 @@
       aria-label={words.filter}
       placeholder={words.filter}
       spellcheck="false"
-      bind:value={chosen.text}
+      bind:value={logsState.text}
     />
     {#if until !== null}<span class="c-warn">{words.until(clockTime(until))}</span>{/if}
   </header>
@@ -92,16 +94,16 @@
     {#key filter}<LogLines
         {lines}
         {marked}
-        name={words.of(of)}
-        completeFrom={older === null ? from : null}
-        onFollow={() => (chosen.wanted = null)}
+        name={words.of(shownNode)}
+        completeFrom={older === null ? completeFrom : null}
+        onFollow={() => (logsState.wanted = null)}
       />{/key}
   {:else if logs === null}
     {#if error === null}<p class="pad sub">{words.loading}</p>{/if}
   {:else}
     <p class="pad sub">
       {isFiltered ? words.noMatch : until === null ? words.none : words.noneBefore}
-      {from === null ? '' : words.missing(clockTime(from))}
+      {completeFrom === null ? '' : words.missing(clockTime(completeFrom))}
     </p>
   {/if}
 </div>

@@ -12,30 +12,31 @@ import { hasGpu } from './gpu.ts';
 import { isTyped } from './typed.ts';
 
 /**
- * `opening`: requested. `away`: no connection to the backend; it reconnects by itself. The others are reported by the
- * backend.
+ * The state of a shell session. `opening`: the shell has been requested. `away`: disconnected from the backend, and
+ * reconnecting automatically. `failed`: the request failed. The backend reports the other states.
  */
 export type SessionState = 'opening' | TerminalInfo['state'] | 'away' | 'failed';
 
+/** The callbacks through which a shell session reports input to the dock. */
 export interface SessionDoors {
-  /** The user typed or pasted into this terminal. Automatic responses of the terminal are not included. */
+  /** Called when the user types or pastes into this terminal, but not for the terminal's automatic responses. */
   onTyped(session: Session, data: string): void;
   onLink(uri: string): void;
   /** Returns true if the page handled the key, so that the shell does not get it. */
   onKey(event: KeyboardEvent): boolean;
 }
 
-const scrollback = 10_000;
+const scrollbackLines = 10_000;
 
-/** In ms. The shell of a node opens a moment after the node has started. */
-const reopening = 10_000;
+/** How long a typed command waits for a node's shell, which opens a moment after the node has started. */
+const shellReopenTimeoutMs = 10_000;
 
 /** A search counts and highlights at most this many matches. */
 export const highlightLimit = 1000;
 
 /**
- * A shell of the dock: its terminal and its stream. It exists as long as its tab, shown or not. After a reload of the
- * page, a session with the same key is connected to the same shell.
+ * One shell in the dock: its xterm terminal and its stream to the backend. It exists as long as its tab, whether shown
+ * or not. After a page reload, a session with the same key reconnects to the same shell.
  */
 export class Session {
   readonly terminal: Terminal;
@@ -53,8 +54,8 @@ export class Session {
   #replayed = false;
   #wantsFocus = false;
   #disposed = false;
-  #waiting: string[] = [];
-  #held: { readonly text: string; readonly until: number } | null = null;
+  #queuedInput: string[] = [];
+  #pendingCommand: { readonly text: string; readonly until: number } | null = null;
   #webgl: { dispose(): void } | null = null;
 
   constructor(
@@ -62,12 +63,12 @@ export class Session {
     readonly lab: string,
     readonly node: string,
     readonly key: string,
-    doors: SessionDoors,
+    callbacks: SessionDoors,
     options: TerminalChoices & { readonly theme: ITheme },
   ) {
     this.terminal = new Terminal({
       allowProposedApi: true,
-      scrollback,
+      scrollback: scrollbackLines,
       fontSize: 12.5,
       lineHeight: 1,
       fontFamily: getComputedStyle(document.documentElement).getPropertyValue('--mono') || 'monospace',
@@ -75,15 +76,15 @@ export class Session {
       cursorBlink: false,
       rightClickSelectsWord: true,
       ...options,
-      linkHandler: { activate: (_event, uri) => doors.onLink(uri) },
+      linkHandler: { activate: (_event, uri) => callbacks.onLink(uri) },
     });
     this.terminal.loadAddon(this.#fit);
     this.terminal.loadAddon(this.search);
     this.terminal.loadAddon(new Unicode11Addon());
     this.terminal.unicode.activeVersion = '11';
-    this.terminal.loadAddon(new WebLinksAddon((_event, uri) => doors.onLink(uri)));
-    this.terminal.attachCustomKeyEventHandler((event) => event.type !== 'keydown' || !doors.onKey(event));
-    this.terminal.onData((data) => (isTyped(data) ? doors.onTyped(this, data) : this.write(data)));
+    this.terminal.loadAddon(new WebLinksAddon((_event, uri) => callbacks.onLink(uri)));
+    this.terminal.attachCustomKeyEventHandler((event) => event.type !== 'keydown' || !callbacks.onKey(event));
+    this.terminal.onData((data) => (isTyped(data) ? callbacks.onTyped(this, data) : this.write(data)));
     this.terminal.onBinary((data) => this.#stream?.write(Uint8Array.from(data, (char) => char.charCodeAt(0))));
     this.terminal.onResize(({ cols, rows }) => this.#resize(cols, rows));
   }
@@ -98,7 +99,7 @@ export class Session {
   get title(): string {
     return this.#title;
   }
-  /** There is output since the tab was last shown. */
+  /** Whether there has been output since the tab was last shown. */
   get unseen(): boolean {
     return this.#unseen;
   }
@@ -107,12 +108,12 @@ export class Session {
   }
 
   /** Adds the terminal to the page. */
-  mount(place: HTMLElement): void {
-    // The dock is made again when the user comes back from Results.
-    if (this.terminal.element?.isConnected === false) place.append(this.terminal.element);
+  mount(container: HTMLElement): void {
+    // The dock is recreated when the user returns from Results, so move the existing terminal into it.
+    if (this.terminal.element?.isConnected === false) container.append(this.terminal.element);
     if (this.#opened) return;
     this.#opened = true;
-    this.terminal.open(place);
+    this.terminal.open(container);
     this.fit();
     if (this.#wantsFocus) this.terminal.focus();
     void this.connect();
@@ -124,11 +125,11 @@ export class Session {
     if (this.#opened) this.terminal.focus();
   }
 
-  /** Call it when the terminal is shown or hidden. */
+  /** Records whether the terminal is visible. Only a visible terminal holds a WebGL context. */
   show(shown: boolean): void {
     this.#shown = shown;
     if (shown) this.#unseen = false;
-    if (!shown) this.#leaveGpu();
+    if (!shown) this.#releaseGpu();
     else if (this.#opened) void this.#useGpu();
   }
 
@@ -152,10 +153,10 @@ export class Session {
       this.#unwatch = this.client.subscribe(
         'terminal',
         { terminalId: info.terminalId },
-        (next) => this.#take(next),
-        (error) => this.#lost(error),
+        (next) => this.#applyInfo(next),
+        (error) => this.#handleSubscriptionEnd(error),
       );
-      this.#take(info);
+      this.#applyInfo(info);
     } catch (thrown) {
       if (this.#disposed) return;
       this.#error = toWireError(thrown);
@@ -163,31 +164,34 @@ export class Session {
     }
   }
 
-  #take(info: TerminalInfo): void {
+  #applyInfo(info: TerminalInfo): void {
     this.#info = info;
     this.#title = info.title;
     this.#state = info.state;
     if (info.state !== 'closed' && this.#stream === null) this.#attach(info.terminalId);
-    if (info.state !== 'open' || this.#held === null) return;
-    const { text, until } = this.#held;
-    this.#held = null;
+    if (info.state !== 'open' || this.#pendingCommand === null) return;
+    const { text, until } = this.#pendingCommand;
+    this.#pendingCommand = null;
     if (Date.now() < until) this.write(text);
   }
 
-  /** The backend no longer knows the shell, because it was restarted, or the shell is closed. */
-  #lost(error: WireError | null): void {
+  /**
+   * Handles the end of the subscription: reopens the shell if a restarted backend does not know it, and otherwise marks
+   * it closed.
+   */
+  #handleSubscriptionEnd(error: WireError | null): void {
     if (this.#disposed || this.#state === 'closed') return;
     if (error?.code === 'input/unknown') void this.connect();
     else this.#state = 'closed';
   }
 
   #attach(terminalId: string): void {
-    // The stream begins with the whole screen.
+    // The stream starts by replaying the whole screen, so clear the terminal first.
     this.terminal.reset();
     this.#replayed = false;
     this.#stream = this.client.stream(
       terminalId,
-      (bytes) => this.#show(bytes),
+      (bytes) => this.#writeOutput(bytes),
       (error) => {
         this.#stream = null;
         if (this.#disposed) return;
@@ -195,36 +199,36 @@ export class Session {
         else if (error === null) this.#state = 'closed';
       },
     );
-    for (const text of this.#waiting.splice(0)) this.write(text);
+    for (const text of this.#queuedInput.splice(0)) this.write(text);
   }
 
-  #show(bytes: Uint8Array): void {
-    // The first part is the existing screen, not new output.
+  #writeOutput(bytes: Uint8Array): void {
+    // The first chunk is the replayed screen, so it does not count as unseen output.
     if (!this.#shown && this.#replayed && !this.#unseen) this.#unseen = true;
     this.#replayed = true;
     const stream = this.#stream;
     this.terminal.write(bytes, () => stream?.ack(bytes.byteLength));
   }
 
-  /** Sends text to the shell as if it was typed. Until the shell is open, the text waits. */
+  /** Sends text to the shell as if it were typed. While the shell is opening, the text is queued. */
   write(text: string): void {
     if (this.#stream === null) {
-      if (this.#state === 'opening') this.#waiting.push(text);
+      if (this.#state === 'opening') this.#queuedInput.push(text);
       return;
     }
     this.#stream.write(new TextEncoder().encode(text));
   }
 
-  /** The same for the command of a button, which also waits for the shell of a node that has just started. */
+  /** Like `write`, for a command that a button types. It also waits for the shell of a node that has just started. */
   type(text: string): void {
-    if (this.#state === 'waiting') this.#held = { text, until: Date.now() + reopening };
+    if (this.#state === 'waiting') this.#pendingCommand = { text, until: Date.now() + shellReopenTimeoutMs };
     else this.write(text);
   }
 
   #resize(cols: number, rows: number): void {
     const terminalId = this.terminalId;
     if (terminalId === null || this.#state === 'closed') return;
-    // Fails if the shell has ended in the meantime.
+    // Ignore a failure: the shell may have exited in the meantime.
     this.client.call('terminal.resize', { terminalId, cols, rows }).catch(() => undefined);
   }
 
@@ -233,13 +237,13 @@ export class Session {
     const { WebglAddon } = await import('@xterm/addon-webgl');
     if (this.#disposed || !this.#shown || this.#webgl !== null) return;
     const addon = new WebglAddon();
-    addon.onContextLoss(() => this.#leaveGpu());
+    addon.onContextLoss(() => this.#releaseGpu());
     this.terminal.loadAddon(addon);
     this.#webgl = addon;
     this.fit();
   }
 
-  #leaveGpu(): void {
+  #releaseGpu(): void {
     this.#webgl?.dispose();
     this.#webgl = null;
   }
@@ -250,7 +254,7 @@ export class Session {
     this.#unwatch();
     this.#stream?.detach();
     this.#stream = null;
-    this.#leaveGpu();
+    this.#releaseGpu();
     this.terminal.dispose();
   }
 }

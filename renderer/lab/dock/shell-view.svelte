@@ -6,10 +6,14 @@
   import type { Session } from './session.svelte.ts';
   import { dockWords } from './words.ts';
 
+  /**
+   * One shell's panel in the dock. It mounts the session's terminal, fits it to the panel, and shows a notice while the
+   * shell is not open.
+   */
   interface Props {
     session: Session;
     shown: boolean;
-    /** Shown above the terminal; null where its tab names it. */
+    /** A heading above the terminal, or null if its tab already names it. */
     title: string | null;
     onMenu: (at: { x: number; y: number }) => void;
     onReopen: () => void;
@@ -18,10 +22,10 @@
 
   const words = dockWords.shell;
 
-  let place = $state<HTMLElement | null>(null);
+  let container = $state<HTMLElement | null>(null);
 
   $effect(() => {
-    const element = place;
+    const element = container;
     if (element === null) return;
     let frame = 0;
     const observer = new ResizeObserver(() => {
@@ -76,7 +80,7 @@
         </Button>{/if}
     </p>
   {/if}
-  <div class="place" bind:this={place}></div>
+  <div class="place" bind:this={container}></div>
 </div>
 
 <style>

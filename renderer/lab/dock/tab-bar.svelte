@@ -15,10 +15,14 @@
   import { fittingShells, fixedTabs, tabIds, tabTitle } from './tabs.ts';
   import { dockWords as words } from './words.ts';
 
+  /**
+   * The dock's tab bar: one tab per shell, then the fixed tabs such as Logs. It handles the keyboard, and moves shells
+   * that do not fit into an overflow menu.
+   */
   interface Props {
     dock: DockState;
     isShown: (id: string) => boolean;
-    /** Shows a tab. With `focus`, its shell gets the keyboard. */
+    /** Shows a tab. With `focus`, its shell is focused too. */
     onShow: (id: string, focus?: boolean) => void;
     /** A button after the tabs. */
     children: Snippet;
@@ -26,9 +30,10 @@
   let { dock, isShown, onShow, children }: Props = $props();
 
   /**
-   * CSS pixels that each part needs. `named` and `icons` are for each of the fixed tabs, with and without its title.
+   * The width that each element needs, in CSS pixels. `named` and `icons` are the widths of a fixed tab with and
+   * without its title.
    */
-  const needs = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
+  const widthsPx = { shell: 112, named: 112, icons: 40, button: 92, more: 48 } as const;
   const icons: Readonly<Record<string, typeof List>> = {
     recorder: ChartNoAxesGantt,
     history: List,
@@ -40,16 +45,24 @@
   const tabs = $derived(dock.tabs);
   const fixed = $derived(fixedTabs(tabs));
   const ids = $derived(tabIds(tabs));
-  /** If room is short, first the fixed tabs lose their titles, then shells move to a menu. */
-  const isNamed = $derived(tabs.shells.length * needs.shell + fixed.length * needs.named + needs.button <= width);
-  const room = $derived(width - fixed.length * needs.icons - needs.button);
+  /**
+   * Whether the fixed tabs show their titles. When space is short, they lose them first, and then shells move to the
+   * overflow menu.
+   */
+  const isNamed = $derived(
+    tabs.shells.length * widthsPx.shell + fixed.length * widthsPx.named + widthsPx.button <= width,
+  );
+  const shellSpacePx = $derived(width - fixed.length * widthsPx.icons - widthsPx.button);
   const fitting = $derived(
     fittingShells(
       tabs,
-      Math.floor((tabs.shells.length * needs.shell <= room ? room : room - needs.more) / needs.shell),
+      Math.floor(
+        (tabs.shells.length * widthsPx.shell <= shellSpacePx ? shellSpacePx : shellSpacePx - widthsPx.more) /
+          widthsPx.shell,
+      ),
     ),
   );
-  const others = $derived(
+  const overflowItems = $derived(
     tabs.shells
       .filter(({ key }) => !fitting.includes(key))
       .map(({ key }) => ({ id: key, title: tabTitle(tabs, key), icon: SquareTerminal, run: () => onShow(key, true) })),
@@ -63,9 +76,9 @@
 
   function onkeydown(event: KeyboardEvent, id: string): void {
     const key = keyOf('tab', event);
-    const way = event.key === 'ArrowRight' ? 1 : -1;
-    if (key === 'move') dock.move(id, way);
-    else if (key === 'neighbour') goTo(ids.at((ids.indexOf(id) + way) % ids.length));
+    const step = event.key === 'ArrowRight' ? 1 : -1;
+    if (key === 'move') dock.move(id, step);
+    else if (key === 'neighbour') goTo(ids.at((ids.indexOf(id) + step) % ids.length));
     else if (key === 'ends') goTo(ids.at(event.key === 'Home' ? 0 : -1));
     else if (key === 'close' && dock.sessions.has(id)) void dock.close(id);
     else if (key === 'enter') onShow(id, true);
@@ -123,9 +136,9 @@
       </div>
     {/each}
   </div>
-  {#if others.length > 0}
-    <Menu items={others} name={words.moreShells(others.length)} align="start">
-      {#snippet trigger()}+{others.length}{/snippet}
+  {#if overflowItems.length > 0}
+    <Menu items={overflowItems} name={words.moreShells(overflowItems.length)} align="start">
+      {#snippet trigger()}+{overflowItems.length}{/snippet}
     </Menu>
   {/if}
   {@render children()}

@@ -2,27 +2,33 @@ import * as v from 'valibot';
 import { compareNames } from '../../../shared/text/name-order.ts';
 import { dockWords } from './words.ts';
 
-/** The tabs of the dock as plain data, stored so that a reloaded page finds its running shells by their keys. */
+/**
+ * The tabs of the dock as plain data. They are stored in the browser, so that a reloaded page finds its running shells
+ * by their keys.
+ */
 export interface Tabs {
-  /** Shells in the order of their tabs. */
+  /** The shells, in the order of their tabs. */
   readonly shells: readonly { readonly key: string; readonly node: string }[];
   /** Id of the tab shown at the left: a shell's key, `recorder`, `logs`, `history`, `trace` or `capture`. */
   readonly left: string;
   /** Id of the tab shown at the right; null while the dock is not split. */
   readonly right: string | null;
-  /** The tabs that not every lab has at every time. Not stored. */
+  /** The optional tabs that the lab currently has. Not stored. */
   readonly optional?: readonly OptionalTab[];
 }
 
-const lastingTabs = ['recorder', 'logs', 'history'] as const;
-/** `trace` needs a logical network, and `capture` a capture. */
+const permanentTabs = ['recorder', 'logs', 'history'] as const;
+/** The tabs that are not always present: `trace` needs a logical network, and `capture` a packet capture. */
 const optionalTabs = ['trace', 'capture'] as const;
 type OptionalTab = (typeof optionalTabs)[number];
 
-/** The tabs that are no shells. */
-export const fixedTabs = ({ optional = [] }: Tabs): readonly string[] => [...lastingTabs, ...optional];
+/** Lists the ids of the tabs that are not shells. */
+export const fixedTabs = ({ optional = [] }: Tabs): readonly string[] => [...permanentTabs, ...optional];
 
-/** The tabs that a lab has now. The stored ones can be those of an earlier lab with the same name. */
+/**
+ * Sets the optional tabs that the lab currently has, and stops showing any that it lacks. The stored tabs can be those
+ * of an earlier lab with the same name.
+ */
 export function withOptional(tabs: Tabs, has: Readonly<Record<OptionalTab, boolean>>): Tabs {
   const isGone = (id: string | null) => optionalTabs.some((tab) => tab === id && !has[tab]);
   const left = isGone(tabs.left) ? 'recorder' : tabs.left;
@@ -30,39 +36,45 @@ export function withOptional(tabs: Tabs, has: Readonly<Record<OptionalTab, boole
   return { ...tabs, left, right, optional: optionalTabs.filter((tab) => has[tab]) };
 }
 
+/** The tabs of a dock without stored state. */
 export const noTabs: Tabs = { shells: [], left: 'recorder', right: null };
 
+/** Validates the tabs read from the browser's storage. */
 export const tabsSchema = v.object({
   shells: v.array(v.object({ key: v.string(), node: v.string() })),
   left: v.string(),
   right: v.nullable(v.string()),
 });
 
-/** Ids of all tabs in order: shells, then recorder, logs, command history, trace and capture. Ctrl+1 is the first. */
+/**
+ * Lists the ids of all tabs in order: shells, then recorder, logs, command history, trace and capture. Ctrl+1 selects
+ * the first.
+ */
 export function tabIds(tabs: Tabs): readonly string[] {
   return [...tabs.shells.map((shell) => shell.key), ...fixedTabs(tabs)];
 }
 
-/** `node-1`, and `node-1 (2)` for a second shell on the same node. */
+/** Returns a tab's title, e.g. `node-1`, or `node-1 (2)` for a second shell on the same node. */
 export function tabTitle(tabs: Tabs, key: string): string {
   const shell = tabs.shells.find((one) => one.key === key);
-  if (shell === undefined) return dockWords[[...lastingTabs, ...optionalTabs].find((tab) => tab === key) ?? 'logs'];
+  if (shell === undefined) return dockWords[[...permanentTabs, ...optionalTabs].find((tab) => tab === key) ?? 'logs'];
   const same = tabs.shells.filter((one) => one.node === shell.node);
   const index = same.indexOf(shell);
   return index === 0 ? shell.node : `${shell.node} (${String(index + 1)})`;
 }
 
+/** A half of the split dock. */
 export type Side = 'left' | 'right';
 
-/** Where a tab is shown; null if it is not. */
+/** Returns the half in which a tab is shown, or null if it is hidden. */
 export function sideOf(tabs: Tabs, id: string): Side | null {
   return id === tabs.left ? 'left' : id === tabs.right ? 'right' : null;
 }
 
-/** Adds a shell after the last one, and shows it unless `quietly`. */
-export function addShell(tabs: Tabs, key: string, node: string, quietly = false): Tabs {
+/** Adds a shell after the last one, and shows it unless `inBackground` is set. */
+export function addShell(tabs: Tabs, key: string, node: string, inBackground = false): Tabs {
   const shells = [...tabs.shells, { key, node }];
-  return quietly ? { ...tabs, shells } : { ...tabs, shells, left: key };
+  return inBackground ? { ...tabs, shells } : { ...tabs, shells, left: key };
 }
 
 /** Shows a tab at the left, unless it is already shown at the right. */
@@ -88,35 +100,37 @@ export function closeShell(tabs: Tabs, key: string): Tabs {
 export function toggleSplit(tabs: Tabs): Tabs {
   if (tabs.right !== null) return { ...tabs, right: null };
   const keys = tabs.shells.map(({ key }) => key);
-  const at = keys.indexOf(tabs.left);
-  const right = [keys[at + 1], keys[at - 1], ...fixedTabs(tabs)].find((id) => id !== undefined && id !== tabs.left);
+  const index = keys.indexOf(tabs.left);
+  const right = [keys[index + 1], keys[index - 1], ...fixedTabs(tabs)].find(
+    (id) => id !== undefined && id !== tabs.left,
+  );
   return { ...tabs, right: right ?? null };
 }
 
-/** Puts the shells in the order of their nodes. */
+/** Sorts the shells by the names of their nodes. */
 export function sortShells(tabs: Tabs): Tabs {
   return { ...tabs, shells: tabs.shells.toSorted((a, b) => compareNames(a.node, b.node)) };
 }
 
 /**
- * The keys of the shells that get a tab if there is room for `room` of them: those that are shown, and the first
- * others. In their order.
+ * Selects the keys of the shells that get a tab if only `maxTabs` fit: the visible shells first, then the others from
+ * the left. The result is in tab order.
  */
-export function fittingShells(tabs: Tabs, room: number): readonly string[] {
+export function fittingShells(tabs: Tabs, maxTabs: number): readonly string[] {
   const keys = tabs.shells.map(({ key }) => key);
-  const wanted = [...new Set([tabs.left, tabs.right, ...keys])].filter((id) => id !== null && keys.includes(id));
-  const chosen = wanted.slice(0, Math.max(1, room));
+  const byPriority = [...new Set([tabs.left, tabs.right, ...keys])].filter((id) => id !== null && keys.includes(id));
+  const chosen = byPriority.slice(0, Math.max(1, maxTabs));
   return keys.filter((key) => chosen.includes(key));
 }
 
-/** Moves a shell's tab by one place. */
+/** Moves a shell's tab one position to the left or right. */
 export function moveShell(tabs: Tabs, key: string, by: -1 | 1): Tabs {
-  const at = tabs.shells.findIndex((shell) => shell.key === key);
-  const shell = tabs.shells[at];
-  const other = tabs.shells[at + by];
+  const index = tabs.shells.findIndex((shell) => shell.key === key);
+  const shell = tabs.shells[index];
+  const other = tabs.shells[index + by];
   if (shell === undefined || other === undefined) return tabs;
   const shells = [...tabs.shells];
-  shells[at] = other;
-  shells[at + by] = shell;
+  shells[index] = other;
+  shells[index + by] = shell;
   return { ...tabs, shells };
 }

@@ -1,8 +1,8 @@
 <script lang="ts" module>
   import type { Session } from './session.svelte.ts';
 
-  /** The terminal of the menu, and the position in CSS pixels of the window. */
-  export interface MenuOf {
+  /** The terminal whose context menu is open, and the menu's position in CSS pixels of the window. */
+  export interface TerminalMenuTarget {
     readonly session: Session;
     readonly at: { readonly x: number; readonly y: number };
   }
@@ -16,9 +16,10 @@
   import type { DockState } from './dock-state.svelte.ts';
   import { dockWords } from './words.ts';
 
+  /** The context menu of a terminal in the dock: copy, paste, search, clear, the terminal options and close. */
   interface Props {
-    /** Null while it is closed. */
-    of: MenuOf | null;
+    /** The menu's terminal and position, or null while it is closed. */
+    of: TerminalMenuTarget | null;
     dock: DockState;
     onFind: (session: Session) => void;
     onEnd: (session: Session) => void;
@@ -42,7 +43,7 @@
     }
     session.focus();
   }
-  const itemsFor = (session: Session): readonly MenuItem[] => [
+  const buildItems = (session: Session): readonly MenuItem[] => [
     {
       id: 'copy',
       title: words.copy,
@@ -65,4 +66,4 @@
   ];
 </script>
 
-<PointMenu at={of?.at ?? null} name={words.name} items={of === null ? [] : itemsFor(of.session)} {onClose} />
+<PointMenu at={of?.at ?? null} name={words.name} items={of === null ? [] : buildItems(of.session)} {onClose} />

@@ -4,39 +4,39 @@ const storageKey = 'quorate.terminal';
 
 const optionsSchema = v.object({
   /**
-   * On a Mac, Option sends Escape before a key, as Alt does elsewhere. Without it, Option types characters, e.g. `@`
+   * On a Mac, makes Option send Escape before a key, as Alt does elsewhere. If off, Option types characters, e.g. `@`
    * and `|` on many keyboards.
    */
   macOptionIsMeta: v.optional(v.boolean(), false),
-  /** Screen readers can read the terminal. This needs more time for each line. */
+  /** Lets screen readers read the terminal, at the cost of slower output. */
   screenReaderMode: v.optional(v.boolean(), false),
 });
 
-/** How the terminals of all labs behave, as the user chose. The keys are those of xterm's options. */
+/** The user's settings for the terminals of all labs. The keys are those of xterm's options. */
 export type TerminalChoices = v.InferOutput<typeof optionsSchema>;
 
-/** Stores the user's choices for terminals. */
+/** Holds the user's terminal settings, and stores them in the browser. */
 export class TerminalOptions {
   #chosen = $state.raw<TerminalChoices>(v.parse(optionsSchema, {}));
 
   constructor(
     private readonly storage: Storage,
-    /** `navigator.platform`. Only a Mac has an Option key. */
+    /** The value of `navigator.platform`, needed because only a Mac has an Option key. */
     private readonly platform: string,
   ) {
     try {
       this.#chosen = v.parse(optionsSchema, JSON.parse(storage.getItem(storageKey) ?? '{}'));
     } catch {
-      // Not readable, so the defaults stay.
+      // The stored value is unreadable, so keep the defaults.
     }
   }
 
-  /** Reactive. */
+  /** The current settings. Reactive. */
   get chosen(): TerminalChoices {
     return this.#chosen;
   }
 
-  /** The choices that this machine has. */
+  /** The settings that are offered on this platform. */
   get offered(): readonly (keyof TerminalChoices)[] {
     return this.platform.startsWith('Mac') ? ['screenReaderMode', 'macOptionIsMeta'] : ['screenReaderMode'];
   }
@@ -46,7 +46,7 @@ export class TerminalOptions {
     try {
       this.storage.setItem(storageKey, JSON.stringify(this.#chosen));
     } catch {
-      // The browser does not allow storage. The choice is valid until the page is closed.
+      // The browser does not allow storage, so the setting lasts only until the page is closed.
     }
   }
 }

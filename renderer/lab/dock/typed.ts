@@ -1,7 +1,7 @@
 /**
- * Whether the user typed or pasted this, and it is not an automatic response of the terminal to a program: device
- * attributes, cursor position and status reports (ECMA-48 DA, CPR, DSR), focus reports, mouse reports, responses to OSC
- * and DCS queries. Only what the user typed goes to all terminals.
+ * Whether data from xterm was typed or pasted by the user, as opposed to being the terminal's automatic response to a
+ * program: device attributes, cursor position and status reports (ECMA-48 DA, CPR, DSR), focus reports, mouse reports,
+ * and responses to OSC and DCS queries. Only user input is broadcast to all terminals.
  * @see https://invisible-island.net/xterm/ctlseqs/ctlseqs.html
  */
 export function isTyped(data: string): boolean {

@@ -2,7 +2,7 @@ import type { HistoryState } from '../../../shared/model/history.ts';
 import type { LogLevel } from '../../../shared/model/logs.ts';
 import { count } from '../../lib/format.ts';
 
-/** Texts of the dock. */
+/** The texts of the dock at the bottom of the lab screen: its tabs, terminals, command history and logs. */
 export const dockWords = {
   name: 'Recorder, terminals, logs',
   recorder: 'Recorder',

@@ -18,6 +18,10 @@
   import Ticks from './ticks.svelte';
   import Unbroken from '../../parts/unbroken.svelte';
 
+  /**
+   * The card beside the canvas that shows a drill, which breaks one node while a canary client writes. It has a
+   * stopwatch, the events since the fault, what worked for clients, and the button that repairs the node.
+   */
   interface Props {
     drill: DrillView;
     drills: DrillTasks;
@@ -28,24 +32,24 @@
   const lab = getLab();
   const words = labWords.drill;
   const { measured } = labWords;
-  // Only reads the clock while it is running.
-  const watch = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
+  // Read the clock only while the drill is measuring, so that a finished drill is not redrawn.
+  const stopwatchReading = $derived(stopwatch(drill, isMeasuring(drill) ? lab.nowFine : 0, !drills.isUnderWay));
   const result = $derived(resultFacts(drill));
   /**
-   * After a promotion, the incident has a better one, which keeps clients away from the old primary and compares the
-   * copies.
+   * The drill's own repair. It is hidden after a promotion, because the incident card then has a safer one, which keeps
+   * clients away from the old primary and compares the replicas.
    */
   const remedy = $derived(tasks.bringBack(drill.target.node) === null ? drills.remedy : null);
-  const back = $derived(
+  const restoredText = $derived(
     drill.restoredAt === undefined || drill.at === null
       ? words.broughtBack(drill.target.node)
       : measured.backAt(drill.target.node, seconds(drill.restoredAt - drill.at)),
   );
 </script>
 
-{#snippet lines(all: DrillView['remedy'])}
+{#snippet lines(commands: DrillView['remedy'])}
   <ul class="lines">
-    {#each all as { on, line }, index (index)}
+    {#each commands as { on, line }, index (index)}
       <li><span class="dim">{on}</span><code><Unbroken text={line} /></code></li>
     {/each}
   </ul>
@@ -59,8 +63,8 @@
     onClose={drills.isUnderWay ? undefined : () => drills.close()}
   >
     <p class="watch">
-      <time class:c-danger={isMeasuring(drill) && writesText(drill).fails}>{watch.time}</time>
-      <span class="sub t12"><Unbroken text={watch.note} /></span>
+      <time class:c-danger={isMeasuring(drill) && writesText(drill).fails}>{stopwatchReading.time}</time>
+      <span class="sub t12"><Unbroken text={stopwatchReading.note} /></span>
     </p>
     <ol aria-live="polite">
       {#each lapRows(drill) as row (row.id)}
@@ -77,7 +81,7 @@
         {#if drills.currentStep.note !== ''}<span class="sub">{drills.currentStep.note}</span>{/if}
       </p>
     {:else if drill.restored}
-      <p class="doing"><Mark kind="ok" size={14} /><span>{back}</span></p>
+      <p class="doing"><Mark kind="ok" size={14} /><span>{restoredText}</span></p>
     {/if}
     {#if drills.error !== null}
       <p class="error" role="alert">

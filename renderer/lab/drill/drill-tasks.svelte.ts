@@ -13,18 +13,18 @@ import { labWords } from '../words.ts';
 
 const words = labWords.drill;
 
-/** The action that repairs each fault. Null if a command in a node does. */
-const remedies: Readonly<Record<Fault, WayBack | null>> = {
+/** The node action that repairs each fault, or null if it takes a command inside the node. */
+const repairActions: Readonly<Record<Fault, WayBack | null>> = {
   kill: 'start',
   pause: 'resume',
   cut: 'reconnect',
   process: null,
 };
 
-/** Starts and follows drills of one lab. */
+/** Starts, follows and cancels the drills of one lab, and repairs the node that a drill has broken. */
 export class DrillTasks {
   #run = $state.raw<RunView | null>(null);
-  /** Whether the last drill of this page was to bring its node back. */
+  /** Whether the last drill started from this page was asked to restore its node afterwards. A retry reuses this. */
   #restores = false;
 
   constructor(
@@ -32,7 +32,7 @@ export class DrillTasks {
     private readonly lab: LabState,
   ) {}
 
-  /** The results of the drill that is shown. Null if there is none. Reactive. */
+  /** The results of the drill that is shown, or null if there is none. Reactive. */
   get drill(): DrillView | null {
     return this.#run?.drill ?? null;
   }
@@ -45,7 +45,7 @@ export class DrillTasks {
     return this.#run?.state === 'running' || this.#run?.state === 'undoing';
   }
 
-  /** Why the drill failed. */
+  /** The error with which the drill failed, or null. */
   get error(): WireError | null {
     return this.#run?.error ?? null;
   }
@@ -60,21 +60,21 @@ export class DrillTasks {
     return this.drill?.outcome == null || step === undefined ? null : step;
   }
 
-  /** Shows the run of a drill. Returns a function that stops it. */
+  /** Subscribes to a drill's run and shows it. Returns the function that unsubscribes. */
   follow(runId: string): () => void {
-    const undo = this.lab.client.subscribe(
+    const unsubscribe = this.lab.client.subscribe(
       'run',
       { runId },
       (run) => (this.#run = run),
       () => this.close(),
     );
     return () => {
-      undo();
+      unsubscribe();
       this.#run = null;
     };
   }
 
-  /** Closes the drill. */
+  /** Closes the drill's card. */
   close(): void {
     this.shell.leave(this.lab.name);
   }
@@ -85,7 +85,8 @@ export class DrillTasks {
   }
 
   /**
-   * What repairs the broken node: the title of the button, and its commands. Null if the node is not broken. Reactive.
+   * The repair for the node that the drill left broken: the button's title, the action and its commands. Null if the
+   * node is not broken. Reactive.
    */
   get remedy(): { readonly title: string; readonly action: NodeAction; readonly lines: DrillView['remedy'] } | null {
     const { drill } = this;
@@ -93,7 +94,7 @@ export class DrillTasks {
       return null;
     if (!this.#isBroken(drill)) return null;
     const { target, fault, remedy: lines } = drill;
-    const action = remedies[fault];
+    const action = repairActions[fault];
     const title =
       action !== null && lines.every(({ on }) => on === 'engine')
         ? labWords.break.of(labWords.break.titles[action], target.node)
@@ -114,8 +115,9 @@ export class DrillTasks {
   async repair(): Promise<void> {
     const [id, drill] = [this.#run?.id, this.drill];
     if (id === undefined || drill === null) return;
-    const way = remedies[drill.fault] ?? 'restart';
-    if ((await new Remedies(this.shell).check(this.lab.name, { do: way, nodes: [drill.target.node] })) === 'no') return;
+    const action = repairActions[drill.fault] ?? 'restart';
+    if ((await new Remedies(this.shell).check(this.lab.name, { do: action, nodes: [drill.target.node] })) === 'no')
+      return;
     const started = await this.shell.attempt(this.lab.client.call('drill.repair', { runId: id }));
     if (started !== undefined) this.shell.follow(this.lab.name, started.runId, 'drill');
   }
@@ -123,34 +125,35 @@ export class DrillTasks {
   /** Whether a drill can break this node now. Reactive. */
   can(fault: Fault, node: string): boolean {
     const database = this.database;
-    const seen = this.lab.live?.nodes.find(({ name }) => name === node);
-    if (database === undefined || this.lab.live?.runId !== null || seen?.state !== 'running' || seen.cut) return false;
+    const nodeView = this.lab.live?.nodes.find(({ name }) => name === node);
+    if (database === undefined || this.lab.live?.runId !== null || nodeView?.state !== 'running' || nodeView.cut)
+      return false;
     return fault !== 'process' || database.replicas.some((one) => one.node === node && one.kind !== 'none');
   }
 
-  /** Asks first, then breaks the node, shows the measurement, and leaves the node broken. */
+  /** After confirmation, starts a drill that breaks the node, shows the measurement, and leaves the node broken. */
   async ask(fault: Fault, node: string): Promise<void> {
     const view = this.lab.live;
     if (view === null) return;
     const question = harmQuestion(view, node, fault, { lines: this.lab.nodeLines, measured: true });
-    if (await this.shell.questions.ask(question)) await this.#begin(fault, node, false);
+    if (await this.shell.questions.ask(question)) await this.#beginOrReport(fault, node, false);
   }
 
-  /** Whether the drill has failed before its fault, so that the lab is unchanged. Reactive. */
+  /** Whether the drill failed before injecting its fault, so that the lab is unchanged. Reactive. */
   get canRetry(): boolean {
     return this.error !== null && this.drill?.at === null && this.lab.live?.runId === null;
   }
 
   /** Starts the same drill again. The user has already agreed to its fault. */
   async retry(): Promise<void> {
-    if (this.drill !== null) await this.#begin(this.drill.fault, this.drill.target.node, this.#restores);
+    if (this.drill !== null) await this.#beginOrReport(this.drill.fault, this.drill.target.node, this.#restores);
   }
 
-  #begin(fault: Fault, node: string, restore: boolean): Promise<void> {
+  #beginOrReport(fault: Fault, node: string, restore: boolean): Promise<void> {
     return this.shell.attempt(this.begin(fault, node, restore));
   }
 
-  /** Starts a drill, and shows it beside the canvas. @throws the backend's refusal */
+  /** Starts a drill, and shows it beside the canvas. @throws if the backend refuses the drill */
   async begin(fault: Fault, target: string, restore: boolean): Promise<void> {
     const { name: lab, client } = this.lab;
     this.#restores = restore;

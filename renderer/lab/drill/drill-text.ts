@@ -8,7 +8,7 @@ import { measuredWords } from '../words/measured.ts';
 const words = drillWords.drill;
 const { measured } = measuredWords;
 
-/** One event of a drill, or one that is still expected. */
+/** A row in the drill card's list of events: one that has happened, or one that is still expected. */
 export interface LapRow {
   readonly id: string;
   readonly mark: MarkKind;
@@ -18,9 +18,9 @@ export interface LapRow {
 }
 
 /**
- * The time since the fault while the drill is measuring, then its result.
- * @param now by the backend's clock, in milliseconds
- * @param isOver whether its run has ended
+ * Returns the drill card's stopwatch: the time since the fault while the drill is measuring, and the result afterwards.
+ * @param now the current time by the backend's clock, in milliseconds
+ * @param isOver whether the drill's run has ended
  */
 export function stopwatch(
   drill: DrillView,
@@ -31,26 +31,27 @@ export function stopwatch(
   if (at === null) return { time: took(0), note: isOver ? words.neverBegun : words.before };
   if (stoppedAt !== undefined) return { time: took(stoppedAt - at), note: words.stopped };
   if (outcome === null || outcome === 'limit') {
-    const end = outcome === null ? now : at + lastWrite(drill);
+    const end = outcome === null ? now : at + getLastWriteMs(drill);
     const since = words.since[fault](target.node);
     return { time: took(end - at), note: outcome === null ? since : `${since}, ${words.ended.limit}` };
   }
-  // Without both ends, this time seems to contradict that of the first write after the fault.
+  // Name both ends of the gap in writes. Otherwise its length seems to contradict the time of the first write after the
+  // fault.
   const [last, first] = [lapOf(drill, 'last-write'), lapOf(drill, 'first-write')];
   const between =
     last === undefined || first === undefined ? '' : `, ${measured.between(seconds(last.ms), seconds(first.ms))}`;
   return { time: took(writes.longestGap ?? 0), note: `${words.ended[outcome]}${between}` };
 }
 
-/** Whether the clock is running: from the fault until there is an outcome, or the drill is cancelled. */
+/** Whether the stopwatch is running: from the fault until there is an outcome, or the drill is cancelled. */
 export function isMeasuring({ at, outcome, stoppedAt }: DrillView): boolean {
   return at !== null && outcome === null && stoppedAt === undefined;
 }
 
-/** All events in their order, then those that are still expected. */
+/** Lists a drill's events in order, followed by those that are still expected. */
 export function lapRows(drill: DrillView): readonly LapRow[] {
-  const seen = drill.laps.map(({ id, title, ms }): LapRow => ({ id, mark: 'ok', title, time: seconds(ms) }));
-  if (!isMeasuring(drill)) return seen;
+  const happened = drill.laps.map(({ id, title, ms }): LapRow => ({ id, mark: 'ok', title, time: seconds(ms) }));
+  if (!isMeasuring(drill)) return happened;
   const failing = drill.canary.ticks.some(({ ms, took: ended, ok }) => ok === false && ms + (ended ?? 0) >= 0);
   const expected = [
     ...(drill.target.led && lapOf(drill, 'leader') === undefined ? [['leader', words.expected.leader]] : []),
@@ -58,7 +59,7 @@ export function lapRows(drill: DrillView): readonly LapRow[] {
     ...(failing ? [] : [['calm', words.expected.calm]]),
   ] as const;
   return [
-    ...seen,
+    ...happened,
     ...expected.map(([id = '', title = ''], index): LapRow => ({
       id: `expected ${id}`,
       mark: index === 0 ? 'run' : 'todo',
@@ -68,18 +69,23 @@ export function lapRows(drill: DrillView): readonly LapRow[] {
   ];
 }
 
-/** Seconds with two decimals. Negative before the fault: `-0.02 s`. */
+/**
+ * Formats a time relative to the fault as seconds with two decimals. It is negative before the fault, e.g. `-0.02 s`.
+ */
 export function seconds(ms: number): string {
   const time = took(Math.abs(ms));
   return ms < 0 && time !== took(0) ? `-${time}` : time;
 }
 
-/** When the last write was sent, in milliseconds after the fault. Reads and pings end at the same time. */
-function lastWrite({ canary }: DrillView): number {
+/** Returns when the last write was sent, in milliseconds after the fault. Reads and pings stop at the same time. */
+function getLastWriteMs({ canary }: DrillView): number {
   return canary.ticks.at(-1)?.ms ?? 0;
 }
 
-/** What worked during the drill. `note` says at what time: now, or until the drill stopped writing. */
+/**
+ * Builds the drill card's facts on what worked: reads, writes, lost writes and pings. `note` says which time they apply
+ * to: now, or until the drill stopped writing.
+ */
 export function resultFacts(drill: DrillView): { title: string; note: string; facts: readonly Fact[] } {
   const { at, path, writes } = drill;
   const after = (time: number | undefined) =>
@@ -87,11 +93,11 @@ export function resultFacts(drill: DrillView): { title: string; note: string; fa
   const isOver = at !== null && !isMeasuring(drill);
   return {
     title: isOver ? measured.worked : words.works,
-    note: isOver ? measured.until(seconds(lastWrite(drill))) : measured.now,
+    note: isOver ? measured.until(seconds(getLastWriteMs(drill))) : measured.now,
     facts: [
-      { name: words.reads, value: readsText(drill.reads), plain: true },
+      { name: words.reads, value: describeReads(drill.reads), plain: true },
       { name: words.writes, value: writesText(drill).text, plain: true },
-      { name: words.lost, value: lostText(drill), plain: true, ...after(writes.checkedAt) },
+      { name: words.lost, value: describeLostWrites(drill), plain: true, ...after(writes.checkedAt) },
       ...((writes.unacknowledged ?? 0) > 0
         ? [{ name: '', value: words.unacknowledged(writes.unacknowledged ?? 0), plain: true }]
         : []),
@@ -108,8 +114,8 @@ export function resultFacts(drill: DrillView): { title: string; note: string; fa
   };
 }
 
-/** Which servers respond to reads, and whether they have the newest row. */
-function readsText(reads: readonly ReadState[]): string {
+/** Describes which servers respond to reads, and whether they have the newest row. */
+function describeReads(reads: readonly ReadState[]): string {
   const states = ['current', 'stale', 'silent'] as const;
   const texts = states.flatMap((state) => {
     const nodes = reads.filter((read) => read.state === state).map(({ node }) => node);
@@ -118,18 +124,18 @@ function readsText(reads: readonly ReadState[]): string {
   return texts.length === 0 ? words.unread : texts.join('; ');
 }
 
-/** Whether writes work, by the newest ones that have ended. */
+/** Describes whether writes work, judging by the newest completed ones. */
 export function writesText(drill: DrillView): { readonly text: string; readonly fails: boolean } {
   const { at, canary, writes } = drill;
   const ended = canary.ticks.filter(({ ok }) => ok !== null);
-  const good = ended.findLastIndex(({ ok }) => ok === true);
-  const first: Tick | undefined = ended[good + 1];
-  if (first === undefined || at === null)
+  const lastSuccessIndex = ended.findLastIndex(({ ok }) => ok === true);
+  const firstFailure: Tick | undefined = ended[lastSuccessIndex + 1];
+  if (firstFailure === undefined || at === null)
     return { text: words.acknowledged(writes.acknowledged, writes.attempted), fails: false };
-  return { text: words.failing(at + first.ms), fails: true };
+  return { text: words.failing(at + firstFailure.ms), fails: true };
 }
 
-function lostText(drill: DrillView): string {
+function describeLostWrites(drill: DrillView): string {
   const { lost } = drill.writes;
   if (lost === null) return words.notLooked;
   return lost.length === 0 ? words.noneLost : words.someLost(lost.length);

@@ -3,6 +3,7 @@
   import { labWords } from '../words.ts';
   import { seconds } from './drill-text.ts';
 
+  /** The time axis in a drill's card, with a mark for the fault and a tick for each write of the canary. */
   interface Props {
     drill: DrillView;
   }
@@ -10,14 +11,14 @@
 
   const words = labWords.drill;
   const ticks = $derived(drill.canary.ticks);
-  /** The axis goes from the first write to the last. */
-  const from = $derived(Math.min(-1000, ticks[0]?.ms ?? 0));
-  const to = $derived(Math.max(2000, ticks.at(-1)?.ms ?? 0));
-  const percent = (ms: number): string => `${String(((ms - from) / (to - from)) * 100)}%`;
-  const kind = ({ ok }: Tick): string => (ok === null ? 'waits' : ok ? 'good' : 'bad');
-  const end = $derived(drill.laps.find(({ id }) => id === 'first-write')?.ms ?? null);
-  /** Its time would overlap with the one at the end of the axis. */
-  const isLate = $derived(end !== null && (end - from) / (to - from) > 0.8);
+  /** The axis spans the first to the last write, and at least 1 s before to 2 s after the fault. */
+  const fromMs = $derived(Math.min(-1000, ticks[0]?.ms ?? 0));
+  const toMs = $derived(Math.max(2000, ticks.at(-1)?.ms ?? 0));
+  const percent = (ms: number): string => `${String(((ms - fromMs) / (toMs - fromMs)) * 100)}%`;
+  const getTickClass = ({ ok }: Tick): string => (ok === null ? 'waits' : ok ? 'good' : 'bad');
+  const firstWriteMs = $derived(drill.laps.find(({ id }) => id === 'first-write')?.ms ?? null);
+  /** Whether the label for the first successful write would overlap the label at the end of the axis. */
+  const isLate = $derived(firstWriteMs !== null && (firstWriteMs - fromMs) / (toMs - fromMs) > 0.8);
 </script>
 
 <div
@@ -27,12 +28,14 @@
   title={words.ticksLabel(drill.writes.acknowledged, drill.writes.failed)}
 >
   {#if drill.at !== null}<i class="fault" style="left:{percent(0)}"></i>{/if}
-  {#each ticks as tick, index (index)}<i class={kind(tick)} style="left:{percent(tick.ms)}"></i>{/each}
+  {#each ticks as tick, index (index)}<i class={getTickClass(tick)} style="left:{percent(tick.ms)}"></i>{/each}
 </div>
 <p class="t11 dim">
-  <span>{seconds(from)}</span>
-  {#if end !== null}<span class="end" class:late={isLate} style="left:{percent(end)}">{seconds(end)}</span>{/if}
-  {#if !isLate}<span>{seconds(to)}</span>{/if}
+  <span>{seconds(fromMs)}</span>
+  {#if firstWriteMs !== null}<span class="end" class:late={isLate} style="left:{percent(firstWriteMs)}">
+      {seconds(firstWriteMs)}
+    </span>{/if}
+  {#if !isLate}<span>{seconds(toMs)}</span>{/if}
 </p>
 
 <style>
@@ -56,7 +59,7 @@
     background: none;
     border: 1px dotted var(--ink-3);
   }
-  /* A cross, so that it can be recognised without colour. */
+  /* A failed write is drawn as a cross, so that it can be recognised without colour. */
   .bad {
     width: 7px;
     height: 7px;

@@ -9,6 +9,10 @@
   import Outcome from '../../results/experiment/outcome.svelte';
   import Plot from '../../results/experiment/plot.svelte';
 
+  /**
+   * The card beside the canvas that shows an experiment: its verdict, the counts of writes by result, the findings, and
+   * a plot of the writes over time.
+   */
   interface Props {
     run: RunView;
     view: ExperimentView;
@@ -18,8 +22,8 @@
   let { run, view, lab, onClose }: Props = $props();
 
   const words = labWords.experiment.panel;
-  /** While it runs, the time axis grows in steps of this many milliseconds, so that the dots stand still. */
-  const stretch = 30_000;
+  /** While the experiment runs, the time axis grows in steps of this size, so that the dots do not move constantly. */
+  const axisStepMs = 30_000;
   const isBusy = $derived(run.state === 'running' || run.state === 'undoing');
   const title = $derived.by(() => {
     if (run.state === 'running' || run.state === 'done') return view.title;
@@ -48,7 +52,7 @@
     {/if}
     <Findings {view} />
     {#if view.at !== null}
-      <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / stretch) + 1) * stretch : 1000} />
+      <Plot {view} atLeast={isBusy ? (Math.floor(view.duration / axisStepMs) + 1) * axisStepMs : 1000} />
     {/if}
   </div>
 </ConductedPanel>

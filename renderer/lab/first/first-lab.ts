@@ -1,38 +1,39 @@
-const key = 'quorate.firstLab';
+const storageKey = 'quorate.firstLab';
 
 /**
- * Remembers a finished deploy. If it is the first one, its lab suggests first steps.
- * @param isOnly there is no other lab
+ * Records a finished deploy in the browser's storage. If it is the user's first, that lab's screen suggests first
+ * steps.
+ * @param isOnly whether there is no other lab
  */
 export function rememberDeploy(storage: Storage, lab: string, isOnly: boolean): void {
-  if (read(storage) === null) write(storage, isOnly ? lab : '');
+  if (readFirstLab(storage) === null) writeFirstLab(storage, isOnly ? lab : '');
 }
 
 /** Whether this is the user's first lab, and its suggestions were not dismissed. */
 export function isFirstLab(storage: Storage, lab: string): boolean {
-  return read(storage) === lab;
+  return readFirstLab(storage) === lab;
 }
 
-/** Dismisses the suggestions for good. */
+/** Dismisses the suggestions permanently. */
 export function dismissFirstLab(storage: Storage): void {
-  write(storage, '');
+  writeFirstLab(storage, '');
 }
 
 /**
- * Name of the first lab; empty once dismissed, null before the first deploy. Without storage, nothing is ever
- * suggested.
+ * Returns the name of the first lab: empty once dismissed, and null before the first deploy. If storage is unavailable
+ * it returns an empty string, so that nothing is ever suggested.
  */
-function read(storage: Storage): string | null {
+function readFirstLab(storage: Storage): string | null {
   try {
-    return storage.getItem(key);
+    return storage.getItem(storageKey);
   } catch {
     return '';
   }
 }
 
-function write(storage: Storage, lab: string): void {
+function writeFirstLab(storage: Storage, lab: string): void {
   try {
-    storage.setItem(key, lab);
+    storage.setItem(storageKey, lab);
   } catch {
     return;
   }

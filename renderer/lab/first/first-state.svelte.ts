@@ -4,14 +4,16 @@ import { isUnformed } from '../../lib/members.ts';
 import { dismissFirstLab, isFirstLab } from './first-lab.ts';
 import { nodeToBreak, repairOf, shellNodeOf, wasBroken } from './suggestions.ts';
 
-interface Parts {
+interface FirstStepsDependencies {
   readonly tasks: NodeTasks;
   typeInto(node: string, command: string): void;
-  /** Shows a shell on a node without giving it the keyboard. */
+  /** Shows a shell on a node without focusing it. */
   showShell(node: string): void;
 }
 
-/** What the user's first lab suggests: look at the cluster, break a node, repair it. */
+/**
+ * The state of the three steps that the user's first lab suggests: inspect the cluster, break a node, and repair it.
+ */
 export class FirstState {
   #isFirst = $state(false);
   #hasLooked = $state(false);
@@ -20,7 +22,7 @@ export class FirstState {
 
   constructor(
     private readonly lab: LabState,
-    private readonly parts: Parts,
+    private readonly parts: FirstStepsDependencies,
     private readonly storage: Storage,
   ) {
     this.#isFirst = isFirstLab(storage, lab.name);
@@ -31,7 +33,7 @@ export class FirstState {
     return this.#isFirst && end === null && live !== null && live.databases.length > 0 && !isUnformed(live);
   }
 
-  /** Opens a shell when the steps are first shown. For an effect. */
+  /** Opens a shell when the steps are first shown. Call it in an `$effect`. */
   readonly openShell = (): void => {
     if (!this.isShown || this.#hasShell) return;
     this.#hasShell = true;
@@ -49,7 +51,7 @@ export class FirstState {
     return this.lab.recipe?.console[0] ?? '';
   }
 
-  /** Types the command. The user presses Enter. */
+  /** Types `command` into a shell, and leaves it to the user to press Enter. */
   look(): void {
     const node = this.lab.live === null ? null : shellNodeOf(this.lab.live);
     if (node === null) return;
@@ -57,23 +59,23 @@ export class FirstState {
     this.#hasLooked = true;
   }
 
-  /** The node to break. Null while another one is broken. */
+  /** The node that the second step suggests breaking. Null while a node is already broken. */
   get target(): string | null {
     const { live } = this.lab;
     return live === null || repairOf(live) !== null ? null : nodeToBreak(live);
   }
 
-  /** Asks first, and says what will happen. */
+  /** Kills the suggested node, after a confirmation that says what will happen. */
   break(): void {
     if (this.target !== null) void this.parts.tasks.act(this.target, 'kill');
   }
 
-  /** How to repair the broken node. Null if no node is broken. */
+  /** The broken node and the action that repairs it, or null if no node is broken. */
   get repair(): ReturnType<typeof repairOf> {
     return this.lab.live === null ? null : repairOf(this.lab.live);
   }
 
-  /** The steps that are done. */
+  /** Which of the steps are done. */
   get done(): { readonly look: boolean; readonly break: boolean; readonly repair: boolean } {
     return { look: this.#hasLooked, break: this.#hasBroken, repair: this.#hasBroken && this.repair === null };
   }

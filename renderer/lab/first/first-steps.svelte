@@ -6,6 +6,10 @@
   import { labWords } from '../words.ts';
   import type { FirstState } from './first-state.svelte.ts';
 
+  /**
+   * The bar above the canvas of the user's first lab, with three suggested steps: inspect the cluster, break a node,
+   * and repair it.
+   */
   interface Props {
     steps: FirstState;
     tasks: NodeTasks;

@@ -4,8 +4,8 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /**
- * The node whose shell is opened: not the first one, because commands work on every node. Null for a lab without
- * members.
+ * Chooses the node on which the first steps open a shell. It is the second member, to show that commands work on every
+ * node. Returns null for a lab without members.
  */
 export function shellNodeOf({ nodes }: LabView): string | null {
   const members = nodes.filter(({ auxiliary }) => auxiliary === undefined);
@@ -13,25 +13,31 @@ export function shellNodeOf({ nodes }: LabView): string | null {
 }
 
 /**
- * The node to break first: a leader, because then there is an election to watch. Where nobody is promoted
- * automatically, it is a backup. The node with the shell is spared if there is another one.
+ * Chooses the node that the first steps suggest breaking. It prefers a leader, because then there is an election to
+ * watch, or a standby if the database has no automatic failover. The node with the shell is spared if there is another
+ * one.
  */
 export function nodeToBreak(view: LabView): string | null {
   const shell = shellNodeOf(view);
   const others = view.nodes
     .filter(({ name, auxiliary }) => auxiliary === undefined && name !== shell)
     .map(({ name }) => name);
-  const leaderOf = (all: LabView['databases']) => all.map((database) => quorumOf(database).leader);
-  const isReplaced = (database: LabView['databases'][number]) =>
+  const listLeaders = (databases: LabView['databases']) => databases.map((database) => quorumOf(database).leader);
+  const hasFailover = (database: LabView['databases'][number]) =>
     hasVotes(database) || database.promotedBy !== undefined;
-  const leaders = leaderOf(view.databases.filter(isReplaced));
-  const needed = leaderOf(view.databases.filter((database) => !isReplaced(database)));
+  const leaders = listLeaders(view.databases.filter(hasFailover));
+  const irreplaceableLeaders = listLeaders(view.databases.filter((database) => !hasFailover(database)));
   return (
-    others.find((name) => leaders.includes(name)) ?? others.find((name) => !needed.includes(name)) ?? others[0] ?? shell
+    others.find((name) => leaders.includes(name)) ??
+    others.find((name) => !irreplaceableLeaders.includes(name)) ??
+    others[0] ??
+    shell
   );
 }
 
-/** A node that is down or disconnected, and the action that repairs it. */
+/**
+ * Finds a node that is stopped, paused or disconnected, with the action that repairs it. Returns null if there is none.
+ */
 export function repairOf({
   nodes,
 }: LabView): { readonly node: string; readonly action: 'start' | 'resume' | 'reconnect' } | null {

@@ -1,8 +1,9 @@
 <script lang="ts">
   import { labWords } from '../words.ts';
 
+  /** The numbered badge that links a fault in the incident card to its node or cut on the canvas. */
   interface Props {
-    /** Counted from 1. */
+    /** The fault's number, counted from 1. */
     number: number;
   }
   let { number }: Props = $props();

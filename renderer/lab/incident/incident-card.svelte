@@ -20,41 +20,53 @@
   import { timelineOf } from './timeline.ts';
   import WarningText from './warning-text.svelte';
 
+  /**
+   * The incident card beside the canvas. Its upper part says what happened, why, and what is at risk. Its lower part
+   * has the recommended repair, the other safe and risky repairs, and further effects.
+   */
   interface Props {
     incident: Incident;
   }
   let { incident }: Props = $props();
 
   const lab = getLab();
-  const card = getIncident();
+  const incidentState = getIncident();
   const words = labWords.incident;
   const writing = getWriting();
   const { faults, verdict, risky } = $derived(incident);
   const timeline = $derived(lab.view === null ? [] : timelineOf(lab.view, faults, lab.events));
   const risks = $derived(riskLines(incident.risks, lab.past.shown === null ? writing.live : null));
-  const [repair, ...others] = $derived(incident.safe);
-  const offered = $derived([...incident.safe, ...risky].map(({ id }) => id));
+  const [repair, ...otherRepairs] = $derived(incident.safe);
+  const offeredCommands = $derived([...incident.safe, ...risky].map(({ id }) => id));
   const causes = $derived(faults.flatMap(({ kind, causes: all }) => (kind === 'links' ? [] : all)));
-  /** A kill or a cut needs no reason. What the software makes of it is told instead, if possible in its own words. */
-  const told = $derived(
+  /**
+   * The effect to show under "Why" if no fault has a cause, as with a kill or a cut. An effect with a quote from the
+   * product is preferred.
+   */
+  const leadingEffect = $derived(
     causes.length > 0 ? undefined : (incident.effects.find(({ quote }) => quote !== undefined) ?? incident.effects[0]),
   );
-  /** Beside the button that ends the fault, advice about its effect would be a second story. */
-  const hasAdvice = $derived(told === undefined || repair === undefined);
-  const why = $derived(told === undefined ? causes : [told]);
+  /**
+   * Whether "Why" includes advice. Advice on an effect is omitted if there is a repair button, because it would compete
+   * with the repair of the fault itself.
+   */
+  const hasAdvice = $derived(leadingEffect === undefined || repair === undefined);
+  const reasons = $derived(leadingEffect === undefined ? causes : [leadingEffect]);
   const linkQuote = $derived(faults.find(({ kind }) => kind === 'links')?.causes[0]?.quote);
-  const effects = $derived(incident.effects.filter((one) => one !== told || (!hasAdvice && one.fix !== undefined)));
-  const linksEnd = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
-  const allEnd = $derived(lab.faults.all.every(({ until }) => until === linksEnd));
+  const effects = $derived(
+    incident.effects.filter((one) => one !== leadingEffect || (!hasAdvice && one.fix !== undefined)),
+  );
+  const firstLinkFaultEndsAt = $derived(Math.min(...lab.faults.all.map(({ until }) => until ?? Infinity)));
+  const allEndTogether = $derived(lab.faults.all.every(({ until }) => until === firstLinkFaultEndsAt));
 </script>
 
 {#snippet command({ remedy }: Repair)}
   {#if remedy.do === 'type'}<code class="sub"><Unbroken text={remedy.command} /></code>{/if}
 {/snippet}
 
-<section class="card" class:open={!card.isFolded} data-region="incident" aria-label={words.name}>
+<section class="card" class:open={!incidentState.isFolded} data-region="incident" aria-label={words.name}>
   <IncidentHead {incident} />
-  {#if !card.isFolded}
+  {#if !incidentState.isFolded}
     <div class="upper">
       <ScrollPart name={incident.title}>
         <div class="story">
@@ -76,16 +88,22 @@
                 </li>
               {/if}
             </ol>
-            {#if linksEnd !== Infinity}
+            {#if firstLinkFaultEndsAt !== Infinity}
               <p class="sub t12 figures" role="timer">
-                {labWords.links.bad}: {(allEnd ? labWords.links.endsIn : labWords.links.someEndIn)(linksEnd - lab.now)}
+                {labWords.links.bad}: {(allEndTogether ? labWords.links.endsIn : labWords.links.someEndIn)(
+                  firstLinkFaultEndsAt - lab.now,
+                )}
               </p>
             {/if}
           {/if}
-          {#if why.length > 0 || linkQuote !== undefined}
+          {#if reasons.length > 0 || linkQuote !== undefined}
             <h3>{words.why}</h3>
             <div class="why">
-              {#each why as warning, index (index)}<WarningText {warning} {offered} {hasAdvice} />{/each}
+              {#each reasons as warning, index (index)}<WarningText
+                  {warning}
+                  offered={offeredCommands}
+                  {hasAdvice}
+                />{/each}
               {#if linkQuote !== undefined}<Quote quote={linkQuote} />{/if}
             </div>
           {/if}
@@ -109,21 +127,21 @@
               {@render command(repair)}
             </div>
           {:else if risky.length > 0}<p class="repair sub">{words.noSafeWay}</p>{/if}
-          <Fold title={words.otherWays} count={others.length}>
-            {#each others as other (other.id)}
+          <Fold title={words.otherWays} count={otherRepairs.length}>
+            {#each otherRepairs as other (other.id)}
               <div class="way"><RepairButton repair={other} small />{@render command(other)}</div>
             {/each}
           </Fold>
           <Fold title={words.riskyWays} count={risky.length} open={repair === undefined}>
-            {#each risky as way (way.id)}
+            {#each risky as riskyRepair (riskyRepair.id)}
               <div class="way">
-                <p class="t12"><RichText text={way.cost ?? ''} /></p>
-                <RepairButton repair={way} small />
+                <p class="t12"><RichText text={riskyRepair.cost ?? ''} /></p>
+                <RepairButton repair={riskyRepair} small />
               </div>
             {/each}
           </Fold>
           <Fold title={words.effects} count={effects.length}>
-            {#each effects as warning, index (index)}<WarningText {warning} {offered} />{/each}
+            {#each effects as warning, index (index)}<WarningText {warning} offered={offeredCommands} />{/each}
           </Fold>
         </div>
       </ScrollPart>

@@ -8,20 +8,27 @@
   import { getIncident, type Incident } from './incident-state.svelte.ts';
   import RepairButton from './repair-button.svelte';
 
+  /**
+   * The header of the incident card: the title, the button that folds the card and, while it is folded, the recommended
+   * repair.
+   */
   interface Props {
     incident: Incident;
-    /** All in one line, for the top of the canvas. */
+    /** Lays everything out in one line, for the top of the canvas. */
     isLine?: boolean;
   }
   let { incident, isLine = false }: Props = $props();
 
-  const card = getIncident();
+  const incidentState = getIncident();
   const words = labWords.incident;
   const [repair] = $derived(incident.safe);
 
-  /** The card can move between the canvas and the column, and the keyboard goes with it. */
+  /**
+   * Folds or unfolds the card. That can move it between the canvas and the side column, so the focus is restored
+   * afterwards.
+   */
   async function toggle(): Promise<void> {
-    card.fold(!card.isFolded);
+    incidentState.fold(!incidentState.isFolded);
     await tick();
     document.getElementById('incident-toggle')?.focus();
   }
@@ -29,7 +36,7 @@
 
 <div class="head" class:line={isLine}>
   <h2 class:cut={isLine} title={incident.title}><Unbroken text={incident.title} /></h2>
-  {#if card.isFolded && repair !== undefined}
+  {#if incidentState.isFolded && repair !== undefined}
     <div class="repair" role="group" aria-label={words.repairs}><RepairButton {repair} isPrimary small={isLine} /></div>
     {#if repair.remedy.do === 'type'}
       <code class="sub" class:cut={isLine} title={repair.remedy.command}>
@@ -41,9 +48,9 @@
     id="incident-toggle"
     kind="quiet"
     small
-    icon={card.isFolded ? ChevronDown : ChevronUp}
-    name={card.isFolded ? words.unfold : words.fold}
-    aria-expanded={!card.isFolded}
+    icon={incidentState.isFolded ? ChevronDown : ChevronUp}
+    name={incidentState.isFolded ? words.unfold : words.fold}
+    aria-expanded={!incidentState.isFolded}
     onclick={() => void toggle()}
   />
 </div>

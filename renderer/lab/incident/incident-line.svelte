@@ -9,7 +9,7 @@
   let { incident }: Props = $props();
 </script>
 
-<!-- The folded card, on a canvas that has nothing beside it. -->
+<!-- The folded incident card as a single line on the canvas, used when there is no column of cards beside it. -->
 <section data-region="incident" aria-label={labWords.incident.name}><IncidentHead {incident} isLine /></section>
 
 <style>

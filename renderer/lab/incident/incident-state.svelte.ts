@@ -7,22 +7,25 @@ import type { RepairTasks } from '../actions/repair-tasks.svelte.ts';
 import type { Repair } from '../actions/repair.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 
-/** All that the card says. */
+/** The content of the incident card: the faults, the headline, the risks and the repairs. */
 export interface Incident extends Faults {
   readonly title: string;
   readonly verdict: Verdict;
   readonly risks: readonly string[];
-  /** The repairs that lose nothing, the best first. There are none for a past view. */
+  /** The repairs that lose no data, best first. A past view has no repairs. */
   readonly safe: readonly Repair[];
   readonly risky: readonly Repair[];
 }
 
-/** What is wrong with the shown view of a lab, and whether its card is folded. */
+/** Derives the incident (what is wrong) from the displayed view of a lab, and tracks whether its card is folded. */
 export class IncidentState {
-  /** What the user chose, and whether something else needed the room then. */
-  #chosen = $state.raw<{ readonly isFolded: boolean; readonly whileCrowded: boolean } | null>(null);
+  /**
+   * The user's choice to fold or unfold the card, and whether the screen was crowded then. The choice applies only
+   * while that is unchanged.
+   */
+  #foldChoice = $state.raw<{ readonly isFolded: boolean; readonly whileCrowded: boolean } | null>(null);
 
-  /** Null if nothing is wrong. */
+  /** The current incident, or null if nothing is wrong or a challenge conceals it. */
   readonly incident = $derived.by((): Incident | null => {
     const { view, events, past } = this.lab;
     if (view === null || view.concealed === true) return null;
@@ -41,35 +44,40 @@ export class IncidentState {
     };
   });
 
-  /** @param isCrowded whether a terminal, a run or the side panel needs the room. Reactive */
+  /** @param isCrowded returns whether a terminal, a run or the side panel needs the space. Reactive */
   constructor(
     private readonly lab: LabState,
     private readonly repairs: RepairTasks,
     private readonly isCrowded: () => boolean,
   ) {}
 
-  /** Whether only the title and the button are shown. That is also enough for a lab in which everything works. */
+  /**
+   * Whether only the card's title and repair button are shown. By default it is folded if the screen is crowded or the
+   * lab is healthy.
+   */
   get isFolded(): boolean {
     const isCrowded = this.isCrowded();
-    if (this.#chosen?.whileCrowded === isCrowded) return this.#chosen.isFolded;
+    if (this.#foldChoice?.whileCrowded === isCrowded) return this.#foldChoice.isFolded;
     return isCrowded || this.incident?.verdict.healthy === true;
   }
 
   fold(isFolded: boolean): void {
-    this.#chosen = { isFolded, whileCrowded: this.isCrowded() };
+    this.#foldChoice = { isFolded, whileCrowded: this.isCrowded() };
   }
 
-  /** The number of the fault of a node, counted from 1. Null if it has none. */
+  /** Returns the number of a node's fault, counted from 1, or null if it has none. */
   numberOf(node: string): number | null {
     const index = this.incident?.faults.findIndex(({ nodes }) => nodes.includes(node)) ?? -1;
     return index < 0 ? null : index + 1;
   }
 
-  /** The next incident begins with its card open again. For an effect. */
+  /**
+   * Forgets the user's choice when the incident ends, so that the next one starts unfolded. Call it in an `$effect`.
+   */
   readonly forgetChoice = (): void => {
-    if (this.incident === null) this.#chosen = null;
+    if (this.incident === null) this.#foldChoice = null;
   };
 }
 
-/** lab.svelte sets it, and the components below it call `getIncident()`. */
+/** The Svelte context with the incident state. lab.svelte sets it, and its descendants call `getIncident()`. */
 export const [getIncident, setIncident, hasIncident] = createContext<IncidentState>();

@@ -5,6 +5,10 @@
   import { getLogs } from '../dock/logs-state.svelte.ts';
   import { labWords } from '../words.ts';
 
+  /**
+   * A quotation of the product's own message under a warning, with its source and, if it is from a log, a link to that
+   * line.
+   */
   interface Props {
     quote: Quote;
   }

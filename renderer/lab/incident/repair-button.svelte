@@ -3,6 +3,7 @@
   import type { Repair } from '../actions/repair.ts';
   import { labWords } from '../words.ts';
 
+  /** A button in the incident card that runs a repair, and shows progress while it runs. */
   interface Props {
     repair: Repair;
     isPrimary?: boolean;
@@ -10,14 +11,14 @@
   }
   let { repair, isPrimary = false, small = false }: Props = $props();
 
-  /** Id of the repair that is running. The button can get another one meanwhile. */
-  let busy = $state<string | null>(null);
+  /** The id of the running repair. The `repair` prop can change meanwhile, and the new one must not appear busy. */
+  let runningId = $state<string | null>(null);
   const { remedy } = $derived(repair);
 
   async function run(): Promise<void> {
-    busy = repair.id;
+    runningId = repair.id;
     await repair.run();
-    busy = null;
+    runningId = null;
   }
 </script>
 
@@ -25,7 +26,7 @@
   kind={isPrimary ? 'primary' : 'plain'}
   {small}
   title={repair.title}
-  busy={busy === repair.id}
+  busy={runningId === repair.id}
   onclick={() => void run()}
 >
   {remedy.do === 'type' ? labWords.incident.typeOn(remedy.node) : repair.title}

@@ -4,21 +4,28 @@ import { writingWords } from '../writing/words.ts';
 
 const words = writingWords.risks;
 
+/** A line under "At risk" in the incident card. */
 export interface RiskLine {
   readonly mark: MarkKind;
   readonly text: string;
 }
 
-/** What is at risk: first what Keep writing has counted, then what follows from the state of the lab. */
+/**
+ * Builds the incident card's lines on what is at risk: first the writes that Keep writing has counted, then the risks
+ * that follow from the lab's state.
+ */
 export function riskLines(
   risks: readonly string[],
   writing: Pick<WritingView, 'acknowledged' | 'lost' | 'atRisk' | 'risks'> | null,
 ): readonly RiskLine[] {
-  const others = risks.map((text): RiskLine => ({ mark: 'warn', text }));
-  if (writing === null) return others;
+  const stateRisks = risks.map((text): RiskLine => ({ mark: 'warn', text }));
+  if (writing === null) return stateRisks;
   const { acknowledged, lost, atRisk } = writing;
-  const counted = writing.risks.map(({ count, nodes }): RiskLine => ({ mark: 'warn', text: words.only(count, nodes) }));
-  if (lost !== null && lost > 0) return [{ mark: 'danger', text: words.lost(lost) }, ...counted, ...others];
+  const countedRisks = writing.risks.map(({ count, nodes }): RiskLine => ({
+    mark: 'warn',
+    text: words.only(count, nodes),
+  }));
+  if (lost !== null && lost > 0) return [{ mark: 'danger', text: words.lost(lost) }, ...countedRisks, ...stateRisks];
   const isSafe = acknowledged > 0 && lost === 0 && atRisk === 0;
-  return [...(isSafe ? [{ mark: 'ok', text: words.noneLost } as const] : counted), ...others];
+  return [...(isSafe ? [{ mark: 'ok', text: words.noneLost } as const] : countedRisks), ...stateRisks];
 }

@@ -4,33 +4,35 @@
   import Icon from '../../parts/icon.svelte';
   import { labWords } from '../words.ts';
 
+  /** A scrolling part of the incident card. If content is hidden below, a button names it and scrolls down. */
   interface Props {
     name: string;
-    /** Each `h3` among them names the element after it. */
+    /** The content. Each `h3` in it is taken as the name of the element that follows it. */
     children: Snippet;
   }
   let { name, children }: Props = $props();
 
-  /** In pixels: a margin that is out of view hides nothing. */
-  const margin = 16;
+  /** Overflow up to this size is only a margin, and does not count as hidden content. */
+  const marginPx = 16;
   let box = $state<HTMLElement | null>(null);
   let content = $state<HTMLElement | null>(null);
-  /** The headings of what is not wholly in view below. Null if nothing is. */
-  let below = $state.raw<readonly string[] | null>(null);
+  /** The headings of the sections that extend below the visible area, or null if nothing is hidden there. */
+  let hiddenHeadings = $state.raw<readonly string[] | null>(null);
 
   function measure(): void {
     if (box === null || content === null) return;
     const { bottom } = box.getBoundingClientRect();
     const isBelow = (element: Element | null) => (element?.getBoundingClientRect().bottom ?? 0) > bottom + 1;
     const headings = [...content.querySelectorAll('h3')].filter((one) => isBelow(one.nextElementSibling));
-    const hasMore = box.scrollHeight - box.clientHeight - box.scrollTop > margin;
-    below = hasMore ? headings.map(({ textContent }) => textContent) : null;
+    const hasMore = box.scrollHeight - box.clientHeight - box.scrollTop > marginPx;
+    hiddenHeadings = hasMore ? headings.map(({ textContent }) => textContent) : null;
   }
 
   $effect(() => {
     if (box === null || content === null) return;
     let frame = 0;
-    // The cue changes the size of the box, which an observer may not do while it is called.
+    // Measure in the next frame: showing the button resizes the box, which is not allowed inside a ResizeObserver
+    // callback.
     const observer = new ResizeObserver(() => {
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(measure);
@@ -42,20 +44,22 @@
     };
   });
 
-  /** The button goes away at the end, so the keyboard moves into what it scrolls. */
+  /** Scrolls down by one page. The button disappears at the end, so the focus moves to the box first. */
   function scroll(): void {
     box?.focus();
-    box?.scrollBy({ top: box.clientHeight - margin });
+    box?.scrollBy({ top: box.clientHeight - marginPx });
   }
 </script>
 
-<!-- It can be focused, so that the keyboard can scroll it. -->
+<!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <div class="box" bind:this={box} tabindex="0" role="group" aria-label={name} onscroll={measure}>
   <div bind:this={content}>{@render children()}</div>
 </div>
-{#if below !== null}
-  <button type="button" onclick={scroll}><Icon icon={ChevronDown} size={14} />{labWords.incident.more(below)}</button>
+{#if hiddenHeadings !== null}
+  <button type="button" onclick={scroll}>
+    <Icon icon={ChevronDown} size={14} />{labWords.incident.more(hiddenHeadings)}
+  </button>
 {/if}
 
 <style>

@@ -8,84 +8,98 @@ import { marksOf, together } from '../recorder/marks.ts';
 import { partsOfSnapshotRuns } from '../recorder/snapshot-runs.ts';
 import { labWords } from '../words.ts';
 
-/** A line of "What happened". */
+/** A line under "What happened" in the incident card. */
 export interface Happening {
   readonly text: string;
   readonly at: Millis | null;
-  /** That of its fault. Null for what is over, or is no fault. */
+  /** The number of the line's fault. Null for a fault that is over, and for an event that is not a fault. */
   readonly number: number | null;
 }
 
 type Lab = Pick<LabView, 'databases' | 'at'>;
 
-/** The recorder has all of them. */
-const mostSteps = 4;
+/** The most events shown besides the current faults. The flight recorder has all of them. */
+const maxSteps = 4;
 
-const breaking = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];
-const mending = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader', 'active', 'quorum'];
-const ofEngine = ['kill', 'stop', ...breaking, ...mending];
+const faultActions = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];
+const repairActions = ['heal', 'start', 'unpause', 'restore', 'destroy', 'leader', 'active', 'quorum'];
+const nodeActions = ['kill', 'stop', ...faultActions, ...repairActions];
 
-/** The faults of a lab, and between them what else has happened since it was last well. Oldest first. */
-export function timelineOf(lab: Lab, faults: readonly Fault[], all: readonly LabEvent[]): readonly Happening[] {
-  const parts = partsOfSnapshotRuns(all, together);
-  const events = withoutRelinking(all.filter((event) => timeOf(event) <= lab.at && !parts.has(event)));
-  // A kill is reported before the end of its node.
-  const since = troubleSince(events) - together;
-  const steps = [...nodeSteps(events, faults), ...linkSteps(events, faults), ...promotions(events, lab)]
+/**
+ * Builds the incident card's timeline, oldest first: the current faults, and the other events since the lab was last
+ * healthy.
+ */
+export function timelineOf(lab: Lab, faults: readonly Fault[], allEvents: readonly LabEvent[]): readonly Happening[] {
+  const snapshotEvents = partsOfSnapshotRuns(allEvents, together);
+  const events = withoutRelinking(allEvents.filter((event) => timeOf(event) <= lab.at && !snapshotEvents.has(event)));
+  // Start slightly earlier, because a kill is reported before its node's exit.
+  const since = findTroubleStart(events) - together;
+  const steps = [...listNodeSteps(events, faults), ...listLinkSteps(events, faults), ...listPromotions(events, lab)]
     .filter(({ at }) => at >= since)
     .toSorted((a, b) => a.at - b.at)
-    .slice(-mostSteps);
+    .slice(-maxSteps);
   return [
     ...faults.map(({ happened, at }, index) => ({ text: happened, at, number: index + 1 })),
     ...steps.map(({ words, at }) => ({ text: words, at, number: null })),
   ].toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0);
 }
 
-/** Infinity if the events show nothing that is still wrong. */
-function troubleSince(events: readonly LabEvent[]): Millis {
-  const wrong = new Set<string>();
-  let [since, wellAt] = [Infinity, -Infinity];
+/**
+ * Replays the events to find when the current unhealthy period began. Returns Infinity if they show nothing that is
+ * still wrong.
+ */
+function findTroubleStart(events: readonly LabEvent[]): Millis {
+  const openFaults = new Set<string>();
+  let [since, repairedAt] = [Infinity, -Infinity];
   for (const event of events) {
     const { type, action, actor_name: name } = event;
-    // The first view after a gap reports all that is still wrong with links and databases.
-    if (type === 'recorder') for (const key of wrong) if (!key.startsWith('node ')) wrong.delete(key);
+    // After a gap in the recording, the first view reports again all that is still wrong with links and databases, so
+    // forget those.
+    if (type === 'recorder') for (const key of openFaults) if (!key.startsWith('node ')) openFaults.delete(key);
     if (type !== 'node' && type !== 'link' && type !== 'database') continue;
     const key = type === 'link' ? type : `${type} ${name} ${action === 'cut' || action === 'restore'}`;
-    if (mending.includes(action) && wrong.delete(key)) wellAt = timeOf(event);
-    if (action === 'destroy') wrong.delete(`${type} ${name} true`);
-    if (!breaking.includes(action)) continue;
-    // What a repair has caused shows a moment after it, e.g. the split after the start of an old primary.
-    if (wrong.size === 0 && timeOf(event) - wellAt >= settling) since = timeOf(event);
-    wrong.add(key);
+    if (repairActions.includes(action) && openFaults.delete(key)) repairedAt = timeOf(event);
+    if (action === 'destroy') openFaults.delete(`${type} ${name} true`);
+    if (!faultActions.includes(action)) continue;
+    // A fault shortly after a repair belongs to the same period, because the repair may have caused it, e.g. a split
+    // brain after starting an old primary.
+    if (openFaults.size === 0 && timeOf(event) - repairedAt >= settling) since = timeOf(event);
+    openFaults.add(key);
   }
-  return wrong.size === 0 ? Infinity : since;
+  return openFaults.size === 0 ? Infinity : since;
 }
 
-function nodeSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
-  const own = events.filter(({ type, action }) => type === 'node' && ofEngine.includes(action));
-  const away = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
-  const backAt = new Map(own.flatMap((one, index) => (mending.includes(one.action) ? [[one.actor_name, index]] : [])));
+/** Lists the events of nodes, except those of a node's current fault, which has its own line. */
+function listNodeSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
+  const nodeEvents = events.filter(({ type, action }) => type === 'node' && nodeActions.includes(action));
+  const faultyNodes = faults.flatMap(({ kind, nodes }) => (kind === 'node' ? nodes : []));
+  const lastRepairIndex = new Map(
+    nodeEvents.flatMap((one, index) => (repairActions.includes(one.action) ? [[one.actor_name, index]] : [])),
+  );
   return marksOf(
-    own.filter(({ actor_name: name }, index) => !away.includes(name) || index <= (backAt.get(name) ?? -1)),
+    nodeEvents.filter(
+      ({ actor_name: name }, index) => !faultyNodes.includes(name) || index <= (lastRepairIndex.get(name) ?? -1),
+    ),
   );
 }
 
-function linkSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
+/** Lists the events of links, except the last if links are still faulty, because that fault has its own line. */
+function listLinkSteps(events: readonly LabEvent[], faults: readonly Fault[]) {
   const marks = marksOf(events.filter(({ type }) => type === 'link'));
   return faults.some(({ kind }) => kind === 'links') ? marks.slice(0, -1) : marks;
 }
 
-/** One for all databases that have moved to the same node at once. */
-function promotions(events: readonly LabEvent[], { databases }: Lab) {
-  const all = databases.flatMap((database) => {
-    const own = events.filter(({ action, actor_id }) => action === 'active' && actor_id === database.id);
-    return own.flatMap((event, index) => {
+/** Lists the promotions. Databases that moved to the same node at about the same time share one entry. */
+function listPromotions(events: readonly LabEvent[], { databases }: Lab) {
+  const steps = databases.flatMap((database) => {
+    const activations = events.filter(({ action, actor_id }) => action === 'active' && actor_id === database.id);
+    return activations.flatMap((event, index) => {
       const node = event.attributes['node'] ?? '';
-      if (index === 0 || own[index - 1]?.attributes['node'] === node) return [];
+      if (index === 0 || activations[index - 1]?.attributes['node'] === node) return [];
       return [{ at: timeOf(event), words: labWords.incident.promoted(node, copyWords(database).theActive) }];
     });
   });
-  return all.filter(
-    (one) => all.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < settling) === one,
+  return steps.filter(
+    (one) => steps.find(({ at, words }) => words === one.words && Math.abs(at - one.at) < settling) === one,
   );
 }

@@ -4,16 +4,17 @@
   import { getLab } from '../lab-state.svelte.ts';
   import Quote from './quote.svelte';
 
+  /** One warning in the incident card: its message, the product's quote, and the advice on how to fix it. */
   interface Props {
     warning: Warning;
-    /** The commands of the repairs that have a button in the card. */
+    /** The commands of the repairs that already have a button in the card. */
     offered: readonly string[];
     hasAdvice?: boolean;
   }
   let { warning, offered, hasAdvice = true }: Props = $props();
 
   const lab = getLab();
-  /** There are no actions for a past view. */
+  /** Whether commands in the text can be run. They cannot in a past view. */
   const advice = $derived(lab.past.shown === null);
 </script>
 

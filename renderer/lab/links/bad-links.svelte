@@ -8,15 +8,19 @@
   import { labWords } from '../words.ts';
   import { letterOf } from './sides.ts';
 
+  /** The side panel's section that lists the links with an injected fault. A click on one selects its two nodes. */
   interface Props {
-    /** Only the links of this node. Without it, the sides of a partition stand for its cuts. */
+    /**
+     * Lists only the links of this node. If omitted, a partition is listed as its sides instead of as its individual
+     * cuts.
+     */
     node?: string;
   }
   let { node }: Props = $props();
 
   const lab = getLab();
   const words = labWords.links;
-  const most = 24;
+  const maxRows = 24;
   const { all, sides, others } = $derived(lab.faults);
   const shown = $derived(node === undefined ? others : all.filter(({ from, to }) => from === node || to === node));
   const groups = $derived(
@@ -28,7 +32,7 @@
         ],
   );
   const rows = $derived(
-    shown.slice(0, most).map((link) => ({
+    shown.slice(0, maxRows).map((link) => ({
       key: link.key,
       title: endsOf(link),
       note: link.until === undefined ? link.short : `${link.short}, ${words.endsIn(link.until - lab.now)}`,
@@ -46,6 +50,6 @@
   <Section title={words.bad}>
     {#if groups.length > 0}<Facts facts={groups.map(({ name, nodes }) => ({ name, value: nodes.join(', ') }))} />{/if}
     <Rows {rows} onSelect={select} />
-    {#if shown.length > most}<p class="dim t12">{pageWords.common.numberMore(shown.length - most)}</p>{/if}
+    {#if shown.length > maxRows}<p class="dim t12">{pageWords.common.numberMore(shown.length - maxRows)}</p>{/if}
   </Section>
 {/if}

@@ -7,7 +7,10 @@
   const words = labWords.links;
 </script>
 
-<!-- On the canvas, because the form that began the change can be closed meanwhile. -->
+<!--
+  A notice on the canvas while link faults are being applied. It is shown there because the form that started the change
+  may have been closed.
+-->
 {#if links.isChanging}
   <p><Mark kind="run" size={14} />{links.buildLine === null ? words.applying : words.buildingShort}</p>
 {/if}

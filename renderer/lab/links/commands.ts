@@ -3,38 +3,38 @@ import type { CallInput } from '../../../shared/rpc/rpc.ts';
 import { shellLine } from '../../../shared/text/shell-line.ts';
 import { directionsOf, type AskedLink, type Scope } from './link-form.ts';
 
-const timeOf = ({ seconds }: Pick<Scope, 'seconds'>) => (seconds === null ? {} : { seconds });
+const durationField = ({ seconds }: Pick<Scope, 'seconds'>) => (seconds === null ? {} : { seconds });
 
-/** The input of the call that sets or repairs a link. */
-export function linkCall(lab: string, asked: AskedLink): CallInput<'links.set'> {
-  return { lab, links: [...directionsOf(asked)], ...timeOf(asked) };
+/** Builds the input of the RPC call that sets or repairs a link's fault. */
+export function linkCall(lab: string, request: AskedLink): CallInput<'links.set'> {
+  return { lab, links: [...directionsOf(request)], ...durationField(request) };
 }
 
-/** The input of the call that makes a partition. */
+/** Builds the input of the RPC call that creates a partition. */
 export function partitionCall(lab: string, partition: Partition, scope: Scope): CallInput<'links.partition'> {
-  return { lab, partition, ...(scope.network === '' ? {} : { network: scope.network }), ...timeOf(scope) };
+  return { lab, partition, ...(scope.network === '' ? {} : { network: scope.network }), ...durationField(scope) };
 }
 
-/** An option with its value. Nothing if it has none, or 0. */
-const option = (name: string, value: number | string | null | undefined, unit = ''): readonly string[] =>
+/** Formats a command-line option with its value. Returns nothing if the value is missing, empty or 0. */
+const formatOption = (name: string, value: number | string | null | undefined, unit = ''): readonly string[] =>
   value ? [`--${name}`, `${value}${unit}`] : [];
 
-/** The command that sets or repairs a link. */
+/** Formats the `quorate link` command that sets or repairs a link's fault. */
 export function linkCommand(lab: string, { link, isBothWays, seconds }: AskedLink): string {
   return shellLine([
     ...['quorate', 'link', lab, link.from, link.to],
-    ...option('delay', link.delayMs),
-    ...option('jitter', link.jitterMs),
-    ...(link.loss === 100 ? ['--cut'] : option('loss', link.loss)),
-    ...option('rate', link.rateKbit, 'kbit'),
-    ...option('port', link.port),
+    ...formatOption('delay', link.delayMs),
+    ...formatOption('jitter', link.jitterMs),
+    ...(link.loss === 100 ? ['--cut'] : formatOption('loss', link.loss)),
+    ...formatOption('rate', link.rateKbit, 'kbit'),
+    ...formatOption('port', link.port),
     ...(isBothWays ? [] : ['--one-way']),
-    ...option('network', link.network),
-    ...option('for', seconds, 's'),
+    ...formatOption('network', link.network),
+    ...formatOption('for', seconds, 's'),
   ]);
 }
 
-/** The command that makes a partition. */
+/** Formats the `quorate partition` command that creates a partition. */
 export function partitionCommand(lab: string, partition: Partition, { network, seconds }: Scope): string {
   const shape =
     partition.shape === 'groups'
@@ -45,10 +45,10 @@ export function partitionCommand(lab: string, partition: Partition, { network, s
     'partition',
     lab,
     ...shape,
-    ...option('network', network),
-    ...option('for', seconds, 's'),
+    ...formatOption('network', network),
+    ...formatOption('for', seconds, 's'),
   ]);
 }
 
-/** The command that ends all faults of links. */
+/** Formats the `quorate heal` command, which removes all link faults. */
 export const healCommand = (lab: string): string => shellLine(['quorate', 'heal', lab]);

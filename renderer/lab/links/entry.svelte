@@ -3,15 +3,15 @@
 
   interface Props {
     title: string;
-    /** It takes both columns of its form. */
+    /** Spans both columns of the form. */
     wide?: boolean;
-    /** A field or a list to select from. */
+    /** An input or a select element. */
     children: Snippet;
   }
   let { title, wide = false, children }: Props = $props();
 </script>
 
-<!-- A control below its title, for forms that have to fit into the side panel. -->
+<!-- A form control with its label above it, compact enough for the link forms in the side panel. -->
 <label class:wide><span class="sub t12">{title}</span>{@render children()}</label>
 
 <style>

@@ -17,10 +17,14 @@
   import Progress from './progress.svelte';
   import ScopeFields from './scope-fields.svelte';
 
+  /**
+   * The form in the side panel that injects a fault into the link between two nodes: a cut, or delay, jitter, loss and
+   * a rate limit. It previews the commands, and asks for confirmation with a forecast.
+   */
   interface Props {
     from: string;
     to: string;
-    /** The fault that the form begins with. */
+    /** The link's existing fault, if any, from which the form is prefilled. */
     present: BadLink | undefined;
   }
   let { from, to, present }: Props = $props();
@@ -33,41 +37,41 @@
   const networks = $derived(lab.live === null ? [] : sharedNetworks(lab.live, [from, to]));
   const form = $state(untrack(() => formOf(present, networks.find(({ title }) => title === present?.only[0])?.role)));
   const problem = $derived(formProblem(form));
-  const asked = $derived(askedOf(form, from, to));
-  const does = $derived(words.does(asked.link.loss === 100));
-  let first = $state<HTMLElement | null>(null);
+  const request = $derived(askedOf(form, from, to));
+  const actionText = $derived(words.does(request.link.loss === 100));
+  let firstInput = $state<HTMLElement | null>(null);
 
   $effect(() => {
-    if (!links.wantsFocus || first === null) return;
+    if (!links.wantsFocus || firstInput === null) return;
     links.wantsFocus = false;
-    first.focus();
+    firstInput.focus();
   });
 
   async function submit(event: SubmitEvent): Promise<void> {
     event.preventDefault();
     if (lab.live === null || problem !== null || links.isChanging) return;
-    const wanted = asked;
-    const directions = directionsOf(wanted);
+    const submitted = request;
+    const directions = directionsOf(submitted);
     const agreed = await shell.questions.ask({
-      title: words.question(does, from, to),
+      title: words.question(actionText, from, to),
       lead: linkForecast(lab.live, directions).map(labWords.side.sentence).join(' '),
       facts: [
         [words.fault, directions.map(linkWords).join('\n')],
         [scope.network, networks.find(({ role }) => role === form.network)?.title ?? scope.allNetworks],
-        [words.lasts, wanted.seconds === null ? scope.untilHealed : words.for(wanted.seconds)],
-        [labWords.break.command, `\`${linkCommand(lab.name, wanted)}\``],
+        [words.lasts, submitted.seconds === null ? scope.untilHealed : words.for(submitted.seconds)],
+        [labWords.break.command, `\`${linkCommand(lab.name, submitted)}\``],
       ],
       keep: labWords.break.cancel,
-      go: does,
+      go: actionText,
       danger: true,
     });
-    if (agreed) await failure.attempt(links.set(wanted));
+    if (agreed) await failure.attempt(links.set(submitted));
   }
 </script>
 
 <form onsubmit={(event) => void submit(event)}>
   <label class="across whole">
-    <input type="checkbox" bind:this={first} bind:checked={form.isCut} />{words.cut}
+    <input type="checkbox" bind:this={firstInput} bind:checked={form.isCut} />{words.cut}
   </label>
   {#if !form.isCut}
     <Entry title={words.delayMs}>
@@ -96,14 +100,14 @@
   <ScopeFields {networks} bind:network={form.network} bind:seconds={form.seconds} />
   <div class="across end">
     {#if problem === null}<Preview
-        command={linkCommand(lab.name, asked)}
-        input={linkCall(lab.name, asked)}
+        command={linkCommand(lab.name, request)}
+        input={linkCall(lab.name, request)}
         failure={failure.error?.message}
       />{/if}
     <p class="c-warn t12" class:unseen={problem === null} aria-live="polite">{problem ?? ''}</p>
     <div>
       <Button small type="submit" disabled={problem !== null} busy={links.isChanging}>
-        {labWords.break.asks(does)}
+        {labWords.break.asks(actionText)}
       </Button>
     </div>
     <Progress />

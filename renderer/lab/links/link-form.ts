@@ -4,15 +4,15 @@ import { linkWords } from '../words/links.ts';
 
 const words = linkWords.links;
 
-/** Where and how long a fault acts. */
+/** On which network and for how long a link fault acts. */
 export interface Scope {
-  /** `NetworkView.role`. Empty for all. */
+  /** The network's `NetworkView.role`, or empty for all networks. */
   network: string;
-  /** Null until it is healed. */
+  /** The duration, or null if the fault lasts until it is healed. */
   seconds: number | null;
 }
 
-/** A {@link Scope} as it is typed. */
+/** A {@link LinkFaultScope} as typed into a form. */
 export interface ScopeForm {
   network: string;
   seconds: string;
@@ -26,18 +26,18 @@ export interface LinkForm extends ScopeForm {
   loss: string;
   rateKbit: string;
   port: string;
-  /** The node whose packets are affected. Empty for both. */
+  /** The node whose outgoing packets are affected, or empty for both directions. */
   sender: string;
 }
 
-/** A fault that is to be set: the same in one or both directions. */
+/** A request to set a fault on a link, in one direction or identically in both. */
 export interface AskedLink {
   readonly link: LinkInput;
   readonly isBothWays: boolean;
   readonly seconds: number | null;
 }
 
-/** The form for a link. It begins with the fault that the link has, since a new one replaces it. */
+/** Creates the form values for a link. They start from the link's existing fault, because a new fault replaces it. */
 export function formOf(fault?: LinkState & { readonly isBothWays: boolean }, network = ''): LinkForm {
   const isCut = fault?.loss === 100;
   return {
@@ -58,49 +58,49 @@ const fields = {
   delayMs: [words.form.delayMs, delay],
   jitterMs: [words.form.jitterMs, delay],
   loss: [words.form.loss, linkAmounts.loss],
-  // The title of the field names the unit of a number alone.
+  // The field's title already names the unit of a bare number.
   rateKbit: [words.form.rateKbit, { unit: rate.unit, min: rate.min, max: rate.max }],
   port: [words.form.port, linkAmounts.port],
   seconds: [words.scope.seconds, linkAmounts.for],
 } as const;
 type Field = keyof typeof fields;
 
-/** Null if the field is empty or wrong. */
-function valueIn<F extends Field>(form: Record<F, string>, field: F): number | null {
+/** Parses a field's amount. Returns null if the field is empty or invalid. */
+function parseField<F extends Field>(form: Record<F, string>, field: F): number | null {
   const read = readAmount(form[field], fields[field][1]);
   return 'value' in read ? read.value : null;
 }
 
-function problemIn<F extends Field>(form: Record<F, string>, field: F): string | null {
-  const [title, wanted] = fields[field];
-  const read = readAmount(form[field], wanted);
+function findFieldError<F extends Field>(form: Record<F, string>, field: F): string | null {
+  const [title, limits] = fields[field];
+  const read = readAmount(form[field], limits);
   return 'value' in read || form[field].trim() === '' ? null : words.wrong(title, read.why);
 }
 
-/** What is wrong with the time. Null if nothing is. */
-export const scopeProblem = (form: ScopeForm): string | null => problemIn(form, 'seconds');
+/** Returns the validation error of the duration, or null if it is valid. */
+export const scopeProblem = (form: ScopeForm): string | null => findFieldError(form, 'seconds');
 
-/** What a form without problems says about where and how long. */
-export const scopeOf = (form: ScopeForm): Scope => ({ network: form.network, seconds: valueIn(form, 'seconds') });
+/** Converts the network and duration of a valid form. */
+export const scopeOf = (form: ScopeForm): Scope => ({ network: form.network, seconds: parseField(form, 'seconds') });
 
 const effects = ['delayMs', 'jitterMs', 'loss', 'rateKbit'] as const;
 
-/** The first thing that is wrong with a form. Null if it can be sent. */
+/** Returns the form's first validation error, or null if it can be submitted. */
 export function formProblem(form: LinkForm): string | null {
-  const [delayMs, jitterMs, loss, rateKbit] = effects.map((field) => valueIn(form, field));
-  const ofEffect =
-    effects.map((field) => problemIn(form, field)).find((problem) => problem !== null) ??
+  const [delayMs, jitterMs, loss, rateKbit] = effects.map((field) => parseField(form, field));
+  const effectError =
+    effects.map((field) => findFieldError(form, field)).find((problem) => problem !== null) ??
     ((jitterMs ?? 0) > (delayMs ?? 0) ? words.form.jitter : null) ??
     (delayMs || loss || rateKbit ? null : words.form.nothing);
-  return (form.isCut ? null : ofEffect) ?? problemIn(form, 'port') ?? scopeProblem(form);
+  return (form.isCut ? null : effectError) ?? findFieldError(form, 'port') ?? scopeProblem(form);
 }
 
-/** What a form without problems asks for. */
+/** Converts a valid form into a request for the link between two nodes. */
 export function askedOf(form: LinkForm, one: string, other: string): AskedLink {
   const { isCut, sender } = form;
   const { network, seconds } = scopeOf(form);
-  const [delayMs, jitterMs, loss, rateKbit = null] = effects.map((field) => valueIn(form, field));
-  const port = valueIn(form, 'port');
+  const [delayMs, jitterMs, loss, rateKbit = null] = effects.map((field) => parseField(form, field));
+  const port = parseField(form, 'port');
   const link: LinkInput = {
     from: sender === other ? other : one,
     to: sender === other ? one : other,
@@ -114,13 +114,13 @@ export function askedOf(form: LinkForm, one: string, other: string): AskedLink {
   return { link, isBothWays: sender === '', seconds };
 }
 
-/** The repair of all faults between two nodes. */
+/** Builds the request that removes all faults between two nodes. */
 export const repairOf = (from: string, to: string): AskedLink => ({
   link: { from, to, delayMs: 0, loss: 0 },
   isBothWays: true,
   seconds: null,
 });
 
-/** One link for each direction. */
+/** Expands a request into one link per affected direction. */
 export const directionsOf = ({ link, isBothWays }: AskedLink): readonly LinkInput[] =>
   isBothWays ? [link, { ...link, from: link.to, to: link.from }] : [link];

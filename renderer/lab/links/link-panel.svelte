@@ -14,6 +14,10 @@
   import { repairOf } from './link-form.ts';
   import { getLinks } from './link-tasks.svelte.ts';
 
+  /**
+   * The side panel's section for the link between two selected nodes: its current faults, a button that heals them, and
+   * the form that sets one.
+   */
   interface Props {
     from: string;
     to: string;
@@ -24,27 +28,26 @@
   const links = getLinks();
   const words = labWords.links;
   const failure = new OwnFailure();
-  const bad = $derived(
+  const faults = $derived(
     lab.faults.all.filter((link) => [link.from, link.to].every((end) => end === from || end === to)),
   );
   const repair = $derived(repairOf(from, to));
 </script>
 
-<!-- The link between two nodes: its faults, and the form that sets one. -->
 <Section title={words.form.title}>
   <div class="stack">
     <ul class="t12">
-      {#each bad as link (link.key)}
+      {#each faults as link (link.key)}
         <li>
           <b><Unbroken text="{endsOf(link)}: {link.short}" /></b>
           {#if link.until !== undefined}<span class="sub">{words.endsIn(link.until - lab.now)}</span>{/if}
         </li>
       {/each}
     </ul>
-    {#if bad.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
-    <!-- There are no actions for a past view. -->
+    {#if faults.length === 0}<p class="dim t12">{words.form.normal}</p>{/if}
+    <!-- A past view is read-only. -->
     {#if lab.past.shown === null}
-      {#if bad.length > 0 && links.canHeal}
+      {#if faults.length > 0 && links.canHeal}
         <div>
           <Button
             small
@@ -58,7 +61,7 @@
         </div>
       {/if}
       {#if failure.error !== null}<Failure error={failure.error} />{/if}
-      {#key `${from} ${to}`}<LinkFields {from} {to} present={bad[0]} />{/key}
+      {#key `${from} ${to}`}<LinkFields {from} {to} present={faults[0]} />{/key}
       <div><CaptureButton nodes={[from, to]} /></div>
     {/if}
   </div>

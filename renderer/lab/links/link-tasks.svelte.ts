@@ -9,14 +9,14 @@ import type { AskedLink, Scope } from './link-form.ts';
 
 const words = labWords.links;
 
-/** With more nodes, the palette has no entry for each pair. */
-const mostPaired = 12;
+/** The most nodes for which the command palette has an entry for each pair. */
+const maxNodesForPairEntries = 12;
 
 /** Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the palette. */
 export class LinkTasks {
-  /** What the dialog for a partition begins with. Null while it is closed. */
+  /** The initial partition of the partition dialog, or null while it is closed. */
   dialog = $state.raw<Partition | null>(null);
-  /** Whether the form of the selected link is to take the keyboard. */
+  /** Whether the selected link's form should take the focus. */
   wantsFocus = $state(false);
   #change = $state.raw<AbortController | null>(null);
   #isHealing = $state(false);
@@ -27,7 +27,7 @@ export class LinkTasks {
     private readonly lab: LabState,
   ) {}
 
-  /** Whether this page is setting faults. */
+  /** Whether a change of faults from this page is in progress. */
   get isChanging(): boolean {
     return this.#change !== null;
   }
@@ -36,36 +36,36 @@ export class LinkTasks {
     return this.#isHealing;
   }
 
-  /** The last line of the build that a change waits for. Null if it waits for none. */
+  /** The last output line of the image build that a change is waiting for, or null if it is not waiting for one. */
   get buildLine(): string | null {
     return this.#buildLine;
   }
 
-  /** Whether the lab has a fault now. An experiment ends its own. */
+  /** Whether the lab has link faults that the user can heal. False during an experiment, which heals its own. */
   get canHeal(): boolean {
     const { live, name } = this.lab;
     const isExperiment = live?.runId !== null && this.shell.runOf(name)?.kind === 'experiment';
     return live !== null && !isExperiment && live.networks.some(({ links = [] }) => links.length > 0);
   }
 
-  /** @throws the backend's refusal */
-  set(asked: AskedLink): Promise<void> {
+  /** Sets or removes the fault of one link. @throws if the backend refuses it */
+  set(request: AskedLink): Promise<void> {
     const { client, name: lab } = this.lab;
-    return this.#apply((signal) => client.call('links.set', linkCall(lab, asked), signal));
+    return this.#apply((signal) => client.call('links.set', linkCall(lab, request), signal));
   }
 
-  /** @throws the backend's refusal */
+  /** Creates a partition. @throws if the backend refuses it */
   partition(partition: Partition, scope: Scope): Promise<void> {
     const { client, name: lab } = this.lab;
     return this.#apply((signal) => client.call('links.partition', partitionCall(lab, partition, scope), signal));
   }
 
-  /** Gives up the change that waits for its image. */
+  /** Cancels the change that is waiting for its image to be built. */
   cancel(): void {
     this.#change?.abort();
   }
 
-  /** Needs no confirmation, since it repairs. */
+  /** Removes all link faults. This needs no confirmation, because it only repairs. */
   readonly heal = async (): Promise<void> => {
     if (this.#isHealing) return;
     this.lab.past.live();
@@ -94,11 +94,11 @@ export class LinkTasks {
     this.dialog = partition;
   }
 
-  /** Selects a link, and gives its form the keyboard. */
+  /** Selects a link, and focuses its form in the side panel. */
   edit(from: string, to: string): void {
     this.lab.past.live();
     this.lab.selectPair(from, to);
-    // A menu first closes and returns the focus.
+    // Wait one frame, so that a calling menu closes and restores the focus first.
     requestAnimationFrame(() => (this.wantsFocus = true));
   }
 
@@ -106,7 +106,7 @@ export class LinkTasks {
     return this.lab.live?.nodes.map(({ name }) => name) ?? [];
   }
 
-  /** For the palette. */
+  /** Returns the command palette's entries for partitions and links. */
   actions(): readonly Action[] {
     const names = this.#names;
     if (names.length < 2) return [];
@@ -119,7 +119,9 @@ export class LinkTasks {
       { shape: 'one-way' },
     ];
     const pairs =
-      names.length > mostPaired ? [] : names.flatMap((from, at) => names.slice(at + 1).map((to) => ({ from, to })));
+      names.length > maxNodesForPairEntries
+        ? []
+        : names.flatMap((from, at) => names.slice(at + 1).map((to) => ({ from, to })));
     return [
       ...(this.canHeal ? [{ id: 'heal', title: words.healAll, group, run: () => void this.heal() }] : []),
       ...shapes.map((partition): Action => ({
@@ -145,5 +147,5 @@ export class LinkTasks {
   }
 }
 
-/** lab.svelte sets it, and the components below it call `getLinks()`. */
+/** The Svelte context with the lab's link tasks. lab.svelte sets it, and its descendants call `getLinks()`. */
 export const [getLinks, setLinks] = createContext<LinkTasks>();

@@ -23,9 +23,13 @@
   import ScopeFields from './scope-fields.svelte';
   import SidePicker from './side-picker.svelte';
 
+  /**
+   * The dialog that partitions a lab's network. The user chooses a shape (groups, an isolated node, a bridge, a ring or
+   * one-way), and sees a forecast and the commands before applying it.
+   */
   interface Props {
     view: LabView;
-    /** What it begins with. Of groups, the first is set against all other members. */
+    /** The initial partition. With the shape `groups`, its first group is set against all other members. */
     asked: Partition;
   }
   let { view, asked }: Props = $props();
@@ -36,30 +40,31 @@
   const failure = new OwnFailure();
   const members = $derived(view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name));
 
-  const begun = untrack(() => {
-    // By name, so that the partition is the one of the forecast even if another node leads by then.
+  const initial = untrack(() => {
+    // Resolve the leader to a node name, so that the applied partition matches the forecast even if another node leads
+    // by then.
     const node = ('node' in asked ? asked.node : undefined) ?? leadersOf(view)[0]?.node ?? members[0] ?? '';
     const [named = []] = asked.shape === 'groups' ? asked.groups : [];
     const first = named.length > 0 ? named : [node];
     const sides = [...members, ...first].map((name) => [name, first.includes(name) ? 0 : 1] as const);
     return { shape: asked.shape, node, sides: Object.fromEntries<number | undefined>(sides) };
   });
-  let shape = $state(begun.shape);
-  let node = $state(begun.node);
-  let sides = $state(begun.sides);
-  const typed = $state<ScopeForm>({ network: '', seconds: '' });
-  const scope = $derived(scopeOf(typed));
-  let safe = $state<HTMLButtonElement | null>(null);
+  let shape = $state(initial.shape);
+  let node = $state(initial.node);
+  let sides = $state(initial.sides);
+  const scopeForm = $state<ScopeForm>({ network: '', seconds: '' });
+  const scope = $derived(scopeOf(scopeForm));
+  let cancelButton = $state<HTMLButtonElement | null>(null);
 
-  function partitionOf(of: Partition['shape']): Partition {
-    if (of !== 'groups') return of === 'ring' ? { shape: of } : { shape: of, node };
+  function buildPartition(kind: Partition['shape']): Partition {
+    if (kind !== 'groups') return kind === 'ring' ? { shape: kind } : { shape: kind, node };
     const names = view.nodes.map(({ name }) => name);
     const groups = names.map((_name, side) => names.filter((name) => sides[name] === side));
-    return { shape: of, groups: groups.filter((group) => group.length > 0) };
+    return { shape: kind, groups: groups.filter((group) => group.length > 0) };
   }
 
-  /** Its cuts, or why there can be none. */
-  function planOf(partition: Partition): PlannedPartition | string {
+  /** Plans a partition's cuts, or returns the reason why it is impossible. */
+  function tryPlan(partition: Partition): PlannedPartition | string {
     if (partition.shape === 'groups' && partition.groups.length < 2) return words.oneSide;
     try {
       return planPartition(view, partition);
@@ -68,26 +73,26 @@
     }
   }
 
-  function forecastOf({ links: cuts }: PlannedPartition): readonly string[] {
+  function getForecast({ links: cuts }: PlannedPartition): readonly string[] {
     const { network } = scope;
     return linkForecast(view, network === '' ? cuts : cuts.map((cut) => ({ ...cut, network })), 'partition');
   }
 
-  const partition = $derived(partitionOf(shape));
-  const plan = $derived(scopeProblem(typed) ?? planOf(partition));
+  const partition = $derived(buildPartition(shape));
+  const plan = $derived(scopeProblem(scopeForm) ?? tryPlan(partition));
   const close = () => (links.dialog = null);
 
-  async function go(): Promise<void> {
+  async function apply(): Promise<void> {
     if (!links.isChanging && (await failure.attempt(links.partition(partition, scope)))) close();
   }
 </script>
 
-<Dialog open title={words.title(view.name)} lead={words.lead} width={760} onClose={close} focus={() => safe}>
+<Dialog open title={words.title(view.name)} lead={words.lead} width={760} onClose={close} focus={() => cancelButton}>
   <div class="columns">
     <div role="radiogroup" aria-label={words.shape}>
       {#each shapes as one (one)}
         {@const [title, note] = words.shapes[one]}
-        {@const why = one === 'groups' ? null : planOf(partitionOf(one))}
+        {@const why = one === 'groups' ? null : tryPlan(buildPartition(one))}
         <Choice
           group="shape"
           {title}
@@ -111,14 +116,14 @@
             </select>
           </Entry>
         {/if}
-        <ScopeFields networks={view.networks} bind:network={typed.network} bind:seconds={typed.seconds} />
+        <ScopeFields networks={view.networks} bind:network={scopeForm.network} bind:seconds={scopeForm.seconds} />
       </div>
       <section aria-label={words.forecast} aria-live="polite">
         {#if typeof plan === 'string'}
           <p class="c-warn">{plan}</p>
         {:else}
           <h3><RichText text={plan.title} /></h3>
-          {#each forecastOf(plan) as sentence (sentence)}
+          {#each getForecast(plan) as sentence (sentence)}
             <p><RichText text={labWords.side.sentence(sentence)} /></p>
           {/each}
         {/if}
@@ -135,8 +140,15 @@
       <Progress />
       {#if failure.error !== null}<Failure error={failure.error} />{/if}
     </div>
-    <Button bind:element={safe} onclick={close}>{pageWords.common[links.isChanging ? 'close' : 'cancel']}</Button>
-    <Button kind="danger-primary" disabled={typeof plan === 'string'} busy={links.isChanging} onclick={() => void go()}>
+    <Button bind:element={cancelButton} onclick={close}>
+      {pageWords.common[links.isChanging ? 'close' : 'cancel']}
+    </Button>
+    <Button
+      kind="danger-primary"
+      disabled={typeof plan === 'string'}
+      busy={links.isChanging}
+      onclick={() => void apply()}
+    >
       {words.go(view.name)}
     </Button>
   {/snippet}

@@ -7,26 +7,34 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
+  /**
+   * A preview of a link fault or partition in its form: the equivalent `quorate` command and the engine's commands, or
+   * why the backend would refuse it.
+   */
   interface Props {
-    /** The same change as a command of Quorate. */
+    /** The same change as a `quorate` command. */
     command: string;
     input: CallInput<'links.preview'>;
-    /** The failure of the change itself, which is not shown twice. */
+    /** The error message of the change itself, so that the preview does not repeat it. */
     failure: string | undefined;
   }
   let { command, input, failure }: Props = $props();
 
   const lab = getLab();
   const words = labWords.links;
-  /** A text, so that new views of the lab only ask again if the answer can differ. */
-  const question = $derived(
+  /**
+   * Everything the preview depends on, as a string, so that a new view of the lab triggers a request only if the
+   * response can differ.
+   */
+  const requestKey = $derived(
     JSON.stringify([input, lab.faults.all.map(({ key }) => key), lab.live?.nodes.map(({ state }) => state)]),
   );
-  const preview = latestAnswer(() => (question === '' ? null : untrack(() => lab.client.call('links.preview', input))));
+  const preview = latestAnswer(() =>
+    requestKey === '' ? null : untrack(() => lab.client.call('links.preview', input)),
+  );
   const lines = $derived(preview.value?.lines);
 </script>
 
-<!-- The commands of a change of links, or why the backend would refuse it. -->
 <TypedCommand lines={[command]} />
 {#if preview.error === null}
   <details class="t12">

@@ -5,6 +5,8 @@
   import { labWords } from '../words.ts';
   import { getLinks } from './link-tasks.svelte.ts';
 
+  // The progress line in the link and partition forms while faults are applied. If an image must be built first, it
+  // shows the build's output and a Cancel button.
   const links = getLinks();
   const words = labWords.links;
 </script>

@@ -4,6 +4,7 @@
   import Entry from './entry.svelte';
   import type { ScopeForm } from './link-form.ts';
 
+  /** The fields for a fault's duration and network, shared by the link form and the partition dialog. */
   interface Props extends ScopeForm {
     networks: LinkedLab['networks'];
   }

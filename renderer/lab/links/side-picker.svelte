@@ -2,17 +2,18 @@
   import type { NodeView } from '../../../shared/model/node.ts';
   import { labWords } from '../words.ts';
 
+  /** The radio buttons in the partition dialog that assign each node to a side. */
   interface Props {
     nodes: readonly Pick<NodeView, 'name' | 'auxiliary'>[];
-    /** The side of each node, from 0. An auxiliary node that has none reaches all sides. */
+    /** The side of each node, counted from 0. An auxiliary node without a side reaches all sides. */
     sides: Record<string, number | undefined>;
   }
   let { nodes, sides = $bindable() }: Props = $props();
 
   const words = labWords.links.partition;
   const id = $props.id();
-  /** One more than are in use, so that there can be as many as nodes. */
-  const offered = $derived(Math.min(nodes.length, Math.max(1, ...nodes.map(({ name }) => sides[name] ?? 0)) + 2));
+  /** The number of sides to offer: one more than are in use, up to the number of nodes. */
+  const sideCount = $derived(Math.min(nodes.length, Math.max(1, ...nodes.map(({ name }) => sides[name] ?? 0)) + 2));
 </script>
 
 <div class="nodes t12">
@@ -20,7 +21,7 @@
   {#each nodes as { name, auxiliary } (name)}
     <span class="cut" title={name}>{name}</span>
     <div role="radiogroup" aria-label={words.sideOf(name)}>
-      {#each [...Array(offered).keys(), ...(auxiliary === undefined ? [] : [undefined])] as side (side ?? -1)}
+      {#each [...Array(sideCount).keys(), ...(auxiliary === undefined ? [] : [undefined])] as side (side ?? -1)}
         <label>
           <input type="radio" name="{id} {name}" checked={sides[name] === side} onchange={() => (sides[name] = side)} />
           {side === undefined ? words.allSides : side + 1}

@@ -5,19 +5,21 @@ import { rowOf, type Indexed, type NetworkObject } from './objects.ts';
 
 type Recipe = Pick<RecipeCard, 'console'> | undefined;
 
-/** What the programs of OVN begin with in the nodes of a recipe, e.g. `microovn.`. */
-const prefixOf = (recipe: Recipe): string => /^(\S*)ovn-nbctl /m.exec(recipe?.console.join('\n') ?? '')?.[1] ?? '';
+/** Returns the prefix of OVN's programs in a recipe's nodes, e.g. `microovn.`, taken from its console commands. */
+const getProgramPrefix = (recipe: Recipe): string =>
+  /^(\S*)ovn-nbctl /m.exec(recipe?.console.join('\n') ?? '')?.[1] ?? '';
 
-/** The command that creates a first switch. */
-export const firstCommand = (recipe: Recipe): string => `${prefixOf(recipe)}ovn-nbctl ls-add ls0`;
+/** Formats the command that creates a first logical switch, which is suggested for an empty network. */
+export const firstCommand = (recipe: Recipe): string => `${getProgramPrefix(recipe)}ovn-nbctl ls-add ls0`;
 
-/** Commands are typed into a terminal, which acts on control characters even between quotes. */
+/** Rejects names with control characters, because a terminal acts on those even between quotes. */
 const canBeTyped = (name: string) => !/\p{C}/u.test(name);
 
 const isUsable = (name: string) => name !== '' && !name.startsWith('-') && canBeTyped(name);
 
 /**
- * The name by which `ovn-nbctl` finds an object, or its UUID if the name is ambiguous or would be read as an option.
+ * Returns the argument by which `ovn-nbctl` finds an object: its name, or its UUID if the name is ambiguous or would be
+ * read as an option.
  */
 export function referenceOf(network: Indexed, object: NetworkObject): string {
   const { id, name } = rowOf(object);
@@ -26,50 +28,65 @@ export function referenceOf(network: Indexed, object: NetworkObject): string {
 }
 
 /**
- * The commands that show what the side panel shows about an object, quoted for a shell (ovn-nbctl(8), ovn-sbctl(8), OVN
- * 25.03).
+ * Lists the commands that print what the side panel shows about an object of the logical network, quoted for a shell
+ * (ovn-nbctl(8), ovn-sbctl(8), OVN 25.03).
  */
 export function commandsOf(network: Indexed, object: NetworkObject, recipe: Recipe): readonly string[] {
-  const it = referenceOf(network, object);
-  const nb = (...words: string[]) => shellLine([`${prefixOf(recipe)}ovn-nbctl`, ...words]);
-  const sb = (...words: string[]) => shellLine([`${prefixOf(recipe)}ovn-sbctl`, ...words]);
-  const about = (rows: readonly unknown[], ...words: string[]) => (rows.length === 0 ? [] : [nb(...words, it)]);
+  const reference = referenceOf(network, object);
+  const nb = (...args: string[]) => shellLine([`${getProgramPrefix(recipe)}ovn-nbctl`, ...args]);
+  const sb = (...args: string[]) => shellLine([`${getProgramPrefix(recipe)}ovn-sbctl`, ...args]);
+  const listIfAny = (rows: readonly unknown[], ...args: string[]) =>
+    rows.length === 0 ? [] : [nb(...args, reference)];
   const binding = (name: string) =>
     canBeTyped(name) ? [sb('find', 'Port_Binding', `logical_port=${ovsdbString(name)}`)] : [];
   const { kind, owner, port } = object;
 
-  if (kind === 'switch' && port !== null) return [nb('list', 'Logical_Switch_Port', it), ...binding(port.name)];
+  if (kind === 'switch' && port !== null) return [nb('list', 'Logical_Switch_Port', reference), ...binding(port.name)];
   if (kind === 'router' && port !== null)
     return [
-      nb('list', 'Logical_Router_Port', it),
+      nb('list', 'Logical_Router_Port', reference),
       ...binding(port.gateways.length > 0 ? `cr-${port.name}` : port.name),
     ];
-  const own =
+  const tableCommands =
     kind === 'switch'
-      ? [...aclLists(network, owner, it).map((words) => nb(...words)), ...about(owner.loadBalancers, 'ls-lb-list')]
+      ? [
+          ...listAclArguments(network, owner, reference).map((args) => nb(...args)),
+          ...listIfAny(owner.loadBalancers, 'ls-lb-list'),
+        ]
       : [
-          ...about(
+          ...listIfAny(
             owner.routes.filter((route) => route.kind === 'static'),
             'lr-route-list',
           ),
-          ...about(owner.policies, 'lr-policy-list'),
-          ...about(owner.nat, 'lr-nat-list'),
-          ...about(owner.loadBalancers, 'lr-lb-list'),
+          ...listIfAny(owner.policies, 'lr-policy-list'),
+          ...listIfAny(owner.nat, 'lr-nat-list'),
+          ...listIfAny(owner.loadBalancers, 'lr-lb-list'),
         ];
-  return [nb('show', it), ...own, sb('lflow-list', it)];
+  return [nb('show', reference), ...tableCommands, sb('lflow-list', reference)];
 }
 
-/** The ACLs of a switch, and those of its port groups, each need their own command. @param it names the switch */
-function aclLists({ portGroups }: Indexed, { acls, ports }: LogicalSwitch, it: string): readonly string[][] {
+/**
+ * Lists the `ovn-nbctl` arguments that print a switch's ACLs. Its own ACLs and those of each port group need separate
+ * commands.
+ * @param reference the switch's name or UUID
+ */
+function listAclArguments(
+  { portGroups }: Indexed,
+  { acls, ports }: LogicalSwitch,
+  reference: string,
+): readonly string[][] {
   const names = new Set(ports.map(({ name }) => name));
   const groups = portGroups.filter((one) => one.acls.length > 0 && one.ports.some((name) => names.has(name)));
   const hasOwn = acls.some((id) => !groups.some((one) => one.acls.includes(id)));
   return [
-    ...(hasOwn ? [['--type=switch', 'acl-list', it]] : []),
+    ...(hasOwn ? [['--type=switch', 'acl-list', reference]] : []),
     ...groups.map(({ id, name }) => ['--type=port-group', 'acl-list', isUsable(name) ? name : id]),
   ];
 }
 
-/** ovs-vsctl(8), "Database Values": other strings need the quotes of JSON. */
+/**
+ * Quotes a string as an OVSDB value. Only simple identifiers can stay bare, and others need JSON quotes (ovs-vsctl(8),
+ * "Database Values").
+ */
 const ovsdbString = (text: string) =>
   /^[A-Za-z_][\w.-]*$/.test(text) && !/^(true|false)$/.test(text) ? text : JSON.stringify(text);

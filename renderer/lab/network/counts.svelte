@@ -4,12 +4,13 @@
   import { troubleOf } from './status.ts';
   import { networkWords as words } from './words.ts';
 
+  /** The numbers of logical routers, switches and ports that the Network view shows. */
   interface Props {
     shown: Indexed;
   }
   let { shown }: Props = $props();
 
-  /** Those that are drawn as a connection do not count. */
+  /** The switch ports to count. Ports that are drawn as a connection to another switch or router are left out. */
   const ports = $derived(shown.switches.flatMap((one) => one.ports.filter(({ id }) => !shown.peers.has(id))));
   const portWords = $derived([words.ports(ports.length), troubleOf(ports).text].filter(Boolean).join(', '));
 </script>

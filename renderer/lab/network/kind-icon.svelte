@@ -1,6 +1,7 @@
 <script lang="ts">
   import { iconPaths, type IconName } from './picture/shapes.ts';
 
+  /** The icon for a kind of object in the Network view, such as a router, a switch or a port. */
   interface Props {
     name: IconName;
   }

@@ -11,29 +11,35 @@ import { search } from './search.ts';
 import { TraceState } from './trace/trace-state.svelte.ts';
 import { networkWords as words } from './words.ts';
 
-/** `network` is null if none was recorded, or after an error. */
-interface Recorded {
+/** The response to a request for a past network. `network` is null if none was recorded, or after an error. */
+interface RecordedNetwork {
   readonly network: LogicalNetwork | null;
   readonly error: WireError | null;
 }
 
-/** The logical network of a lab's screen. Nothing is loaded until the Network view or the trace is shown. */
+/**
+ * The state of OVN's logical network on the lab screen: the live and the recorded network, the search, and the packet
+ * trace. Nothing is loaded until the Network view or the trace is shown.
+ */
 export class NetworkState {
   #isWanted = $state(false);
   #live = $state.raw<LogicalNetwork | null>(null);
-  /** The backend has ended the topic, e.g. because the lab was replaced. The next view of the lab starts it again. */
+  /**
+   * Set when the backend has ended the subscription, e.g. because the lab was replaced. The next view of the lab
+   * subscribes again.
+   */
   #ended = $state.raw<{ readonly view: LabView | null; readonly error: WireError | null } | null>(null);
-  #recorded = $state.raw<Recorded | null>(null);
-  #wantedAt: number | null = null;
-  #isAsking = false;
+  #recorded = $state.raw<RecordedNetwork | null>(null);
+  #requestedAt: number | null = null;
+  #isFetching = false;
   readonly #isWatching: boolean;
 
   query = $state('');
-  /** The present network. Null until the Northbound has responded. */
+  /** The current network, or null until OVN Northbound has responded. */
   readonly live: Indexed | null = $derived(this.#live === null ? null : indexed(this.#live));
-  /** The network at the time of the recorder. */
+  /** The network to display: the recorded one if the flight recorder is at a past time, otherwise `live`. */
   readonly shown: Indexed | null;
-  /** Ids of what the search finds. */
+  /** The ids of the objects that match `query`. */
   readonly found: readonly string[];
   readonly trace: TraceState;
   readonly elk = new Elk();
@@ -56,17 +62,17 @@ export class NetworkState {
     return this.#recorded !== null;
   }
 
-  /** Why there is no network to show. */
+  /** The error that explains why there is no network to show, or null. */
   get error(): WireError | null {
     return (this.#recorded ?? this.#ended)?.error ?? null;
   }
 
-  /** Called by each component that needs the network. */
+  /** Starts loading the network. Each component that needs it calls this. */
   readonly want = (): void => {
     this.#isWanted = true;
   };
 
-  /** Keeps `live` up to date. For an effect. */
+  /** Keeps `live` up to date. Call it in an `$effect`. */
   readonly watch = (): (() => void) | undefined => {
     if (!this.#isWatching) return;
     const { client, name } = this.lab;
@@ -85,29 +91,32 @@ export class NetworkState {
     };
   };
 
-  /** Keeps `shown` at the time of the recorder. For an effect. */
+  /** Keeps `shown` at the time selected in the flight recorder. Call it in an `$effect`. */
   readonly followRecorder = (): void => {
-    this.#wantedAt = this.lab.canvas === 'network' ? this.lab.past.asked : null;
-    if (this.#wantedAt === null) this.#recorded = null;
-    else if (!this.#isAsking) void this.#ask();
+    this.#requestedAt = this.lab.canvas === 'network' ? this.lab.past.asked : null;
+    if (this.#requestedAt === null) this.#recorded = null;
+    else if (!this.#isFetching) void this.#fetchRecorded();
   };
 
-  /** One call at a time. Of the times selected meanwhile, only the last is asked for. */
-  async #ask(): Promise<void> {
-    this.#isAsking = true;
+  /**
+   * Fetches the recorded network, one request at a time. Of the times selected during a request, only the last is
+   * fetched next.
+   */
+  async #fetchRecorded(): Promise<void> {
+    this.#isFetching = true;
     let at: number | null = null;
-    while (this.#wantedAt !== null && this.#wantedAt !== at) {
-      at = this.#wantedAt;
+    while (this.#requestedAt !== null && this.#requestedAt !== at) {
+      at = this.#requestedAt;
       const recorded = await this.lab.client.call('network.past', { lab: this.lab.name, at }).then(
-        (network): Recorded => ({ network, error: null }),
-        (error: unknown): Recorded => ({ network: null, error: toWireError(error) }),
+        (network): RecordedNetwork => ({ network, error: null }),
+        (error: unknown): RecordedNetwork => ({ network: null, error: toWireError(error) }),
       );
-      if (this.#wantedAt !== null) this.#recorded = recorded;
+      if (this.#requestedAt !== null) this.#recorded = recorded;
     }
-    this.#isAsking = false;
+    this.#isFetching = false;
   }
 
-  /** Ends what is running in the background. */
+  /** Stops the background work: the trace and the layout worker. */
   close(): void {
     this.trace.clear();
     this.elk.close();
@@ -119,14 +128,14 @@ export class NetworkState {
     this.lab.selectObject(id);
   }
 
-  /** Shows the tab of the trace, and the network above it. */
+  /** Shows the dock's Trace tab, and the Network view above it. */
   openTrace(): void {
     this.lab.showCanvas('network');
     this.lab.resize({ dockShown: true });
     this.dock.show('trace');
   }
 
-  /** The entries of the palette. */
+  /** Returns the command palette's entries for the Network view and the trace. */
   actions(): readonly Action[] {
     const { lab } = this;
     if (lab.recipe?.hasNetwork !== true) return [];
@@ -139,5 +148,5 @@ export class NetworkState {
   }
 }
 
-/** lab.svelte sets it, and the components below it call `getNetwork()`. */
+/** The Svelte context with the logical network's state. lab.svelte sets it, and its descendants call `getNetwork()`. */
 export const [getNetwork, setNetwork] = createContext<NetworkState>();

@@ -17,6 +17,8 @@
   import SearchBox from './search-box.svelte';
   import { networkWords } from './words.ts';
 
+  // The Network view of an OVN lab: a diagram of the logical switches, routers and ports, with a search box. It falls
+  // back to a list if the network is too large or cannot be laid out.
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.view;
@@ -24,8 +26,8 @@
 
   let wantsList = $state(false);
   const shown = $derived(network.shown);
-  const boxes = $derived(shown === null ? 0 : shown.switches.length + shown.routers.length);
-  const isTooLarge = $derived(boxes > drawLimit.boxes || (shown?.connections.length ?? 0) > drawLimit.lines);
+  const boxCount = $derived(shown === null ? 0 : shown.switches.length + shown.routers.length);
+  const isTooLarge = $derived(boxCount > drawLimit.boxes || (shown?.connections.length ?? 0) > drawLimit.lines);
   const diagram = $derived(
     shown === null || isTooLarge || wantsList
       ? null
@@ -41,25 +43,27 @@
   const mustList = $derived(isTooLarge || arranged.failure !== null);
   const notes = $derived.by(() => {
     if (shown === null) return [];
-    const silent = !shown.northbound.answers ? words.northboundSilent : words.southboundSilent;
+    const unresponsiveNote = !shown.northbound.answers ? words.northboundSilent : words.southboundSilent;
     return [
-      ...(shown.northbound.answers && shown.southbound.answers ? [] : [silent]),
+      ...(shown.northbound.answers && shown.southbound.answers ? [] : [unresponsiveNote]),
       ...(isTooLarge ? [words.tooLarge(drawLimit.boxes, drawLimit.lines)] : []),
     ];
   });
-  const why = $derived(network.error?.message ?? (network.isPast ? words.notRecorded : words.noResponseYet));
-  let above = $state(0);
+  const noNetworkReason = $derived(
+    network.error?.message ?? (network.isPast ? words.notRecorded : words.noResponseYet),
+  );
+  let notesHeightPx = $state(0);
 </script>
 
 {#snippet listButton()}
   <Button icon={List} name={words.list} aria-pressed={wantsList} onclick={() => (wantsList = !wantsList)} />
 {/snippet}
 
-<!-- If nothing at all was recorded at a past time, the canvas says so itself. -->
+<!-- If nothing at all was recorded at the selected past time, past-banner.svelte says so instead. -->
 <div class="network" role="group" aria-label={words.name}>
   {#if lab.past.why === ''}
-    {#if boxes > 0}<SearchBox />{/if}
-    <div class="notes" role="status" bind:clientHeight={above}>
+    {#if boxCount > 0}<SearchBox />{/if}
+    <div class="notes" role="status" bind:clientHeight={notesHeightPx}>
       {#each notes as note (note)}<p><Mark kind="warn" size={14} />{note}</p>{/each}
       {#if arranged.failure !== null}
         <p>
@@ -71,19 +75,21 @@
     {#if shown === null}
       <div class="middle">
         {#if network.isPast || network.error !== null || lab.live?.logical.nb.answers === false}
-          <Empty title={words.unknown} text={why} />
+          <Empty title={words.unknown} text={noNetworkReason} />
         {:else}<p class="sub">{words.loading}</p>{/if}
       </div>
-    {:else if boxes === 0}
+    {:else if boxCount === 0}
       <div class="middle"><Empty title={words.empty} text={words.emptyText(firstCommand(lab.recipe))} /></div>
     {:else}
       {#if wantsList || mustList}
-        <ObjectList {shown} {above} />
+        <ObjectList {shown} above={notesHeightPx} />
         {#if !mustList}<div class="tools">{@render listButton()}</div>{/if}
       {:else if arranged.picture === null}
         <div class="middle"><p class="sub">{words.arranging}</p></div>
       {:else}
-        <SvelteFlowProvider><Picture picture={arranged.picture} {above} tools={listButton} /></SvelteFlowProvider>
+        <SvelteFlowProvider>
+          <Picture picture={arranged.picture} above={notesHeightPx} tools={listButton} />
+        </SvelteFlowProvider>
       {/if}
       <Counts {shown} />
     {/if}

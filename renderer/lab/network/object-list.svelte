@@ -7,24 +7,25 @@
   import { portStatus, troubleOf } from './status.ts';
   import { networkWords as words } from './words.ts';
 
+  /** The Network view as a list instead of a diagram: all switches and routers, or the results of the search. */
   interface Props {
     shown: Indexed;
-    /** Height of the notes above it, in CSS pixels. */
+    /** The height of the notes above the list, in CSS pixels. */
     above: number;
   }
   let { shown, above }: Props = $props();
 
-  /** More rows would make each change of a large network slow. */
-  const most = 200;
+  /** The most rows shown. More would make each update of a large network slow. */
+  const maxRows = 200;
   const lab = getLab();
   const network = getNetwork();
-  const all = $derived(
+  const objects = $derived(
     network.query.trim() === ''
       ? [...shown.objects.values()].filter(({ port }) => port === null)
       : network.found.flatMap((id) => shown.objects.get(id) ?? []),
   );
 
-  function detailsOf(object: NetworkObject): readonly string[] {
+  function listDetails(object: NetworkObject): readonly string[] {
     const { kind, owner, port } = object;
     if (object.port !== null) {
       const addresses = object.kind === 'switch' ? object.port.ips : object.port.networks;
@@ -37,19 +38,19 @@
 
 <div class="list" style="top:{48 + above}px">
   <ul aria-label={words.view.listed}>
-    {#each all.slice(0, most) as object (rowOf(object).id)}
+    {#each objects.slice(0, maxRows) as object (rowOf(object).id)}
       {@const row = rowOf(object)}
       <li>
         <button aria-pressed={lab.object === row.id} onclick={() => network.select(row.id)}>
           <KindIcon name={object.port === null ? object.kind : 'port'} />
           <b class="cut">{titleOf(row)}</b>
-          <span class="cut sub">{detailsOf(object).filter(Boolean).join(' · ')}</span>
+          <span class="cut sub">{listDetails(object).filter(Boolean).join(' · ')}</span>
         </button>
       </li>
     {/each}
   </ul>
-  {#if all.length > most}<p>{words.view.first(most, all.length)}</p>{/if}
-  {#if all.length === 0}<p>{words.search.none}</p>{/if}
+  {#if objects.length > maxRows}<p>{words.view.first(maxRows, objects.length)}</p>{/if}
+  {#if objects.length === 0}<p>{words.search.none}</p>{/if}
 </div>
 
 <style>

@@ -1,27 +1,27 @@
 import { connectionsOf, portsByName, type Connection, type OwnedPort } from '../../../shared/network/graph.ts';
 import type { LogicalNetwork, LogicalRouter, LogicalSwitch, Named } from '../../../shared/network/network.ts';
 
-/** Something that can be selected. */
+/** A selectable object of OVN's logical network: a switch, a router, or a port of either. */
 export type NetworkObject =
   | { readonly kind: 'switch'; readonly owner: LogicalSwitch; readonly port: null }
   | { readonly kind: 'router'; readonly owner: LogicalRouter; readonly port: null }
   | OwnedPort;
 
-/** A network, with what the screen looks up in it. */
+/** A logical network with the lookup tables that the Network view needs. */
 export interface Indexed extends LogicalNetwork {
-  /** By id: each router and each switch, followed by its ports. */
+  /** All objects by id: each router and each switch, followed by its ports. */
   readonly objects: ReadonlyMap<string, NetworkObject>;
-  /** By name. */
+  /** All ports by name. */
   readonly ports: ReadonlyMap<string, OwnedPort>;
   readonly connections: readonly Connection[];
-  /** The other end of each connected port, by the id of the port. */
+  /** The other end of each connected port, by the port's id. */
   readonly peers: ReadonlyMap<string, OwnedPort>;
 }
 
-/** The row of the Northbound that an object is. */
+/** Returns the object's own row in OVN Northbound: the port, or else the switch or router. */
 export const rowOf = (object: NetworkObject): Named => object.port ?? object.owner;
 
-/** Takes time in proportion to the number of ports. */
+/** Builds the lookup tables for a network, in time proportional to the number of ports. */
 export function indexed(network: LogicalNetwork): Indexed {
   const objects = [
     ...network.routers.flatMap((owner) =>
@@ -41,8 +41,8 @@ export function indexed(network: LogicalNetwork): Indexed {
   };
 }
 
-/** The rows with these ids, in the order of `rows`. */
+/** Returns the rows that have one of these ids, in the order of `rows`. */
 export function withIds<T extends { readonly id: string }>(rows: readonly T[], ids: readonly string[]): readonly T[] {
-  const wanted = new Set(ids);
-  return wanted.size === 0 ? [] : rows.filter(({ id }) => wanted.has(id));
+  const idSet = new Set(ids);
+  return idSet.size === 0 ? [] : rows.filter(({ id }) => idSet.has(id));
 }

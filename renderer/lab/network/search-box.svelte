@@ -6,10 +6,11 @@
   import { getNetwork } from './network-state.svelte.ts';
   import { networkWords } from './words.ts';
 
+  // The search field of the Network view. It finds objects by name or address, and Enter steps through the matches.
   const lab = getLab();
   const network = getNetwork();
   const words = networkWords.search;
-  const at = $derived(network.found.indexOf(lab.object ?? ''));
+  const selectedIndex = $derived(network.found.indexOf(lab.object ?? ''));
 
   function onkeydown(event: KeyboardEvent): void {
     const { found } = network;
@@ -17,7 +18,7 @@
     if (key === null) return;
     event.preventDefault();
     if (key === 'close') network.query = '';
-    const next = found.at(event.shiftKey ? Math.max(at, 0) - 1 : (at + 1) % found.length);
+    const next = found.at(event.shiftKey ? Math.max(selectedIndex, 0) - 1 : (selectedIndex + 1) % found.length);
     if (key === 'match' && next !== undefined) network.select(next);
   }
 </script>
@@ -31,7 +32,9 @@
     bind:value={network.query}
     {onkeydown}
   />
-  <small aria-live="polite">{network.query.trim() === '' ? '' : words.count(at + 1, network.found.length)}</small>
+  <small aria-live="polite">
+    {network.query.trim() === '' ? '' : words.count(selectedIndex + 1, network.found.length)}
+  </small>
 </label>
 
 <style>
@@ -43,7 +46,7 @@
     display: flex;
     gap: 6px;
     align-items: center;
-    /* The time of a past view is shown in the middle. */
+    /* Limit the width, because the time of a past view is shown in the middle. */
     width: clamp(120px, 50cqw - 190px, 240px);
     height: 28px;
     padding: 0 8px;

@@ -2,32 +2,35 @@ import { withoutLength } from '../../../shared/network/network.ts';
 import { withIds, type Indexed, type NetworkObject } from './objects.ts';
 
 /**
- * The ids of the objects with this text in a name or an address, or at the start of their UUID. Exact matches come
- * first, so that `10.0.0.1` finds that port before `10.0.0.10`. ACLs, port groups, routes, NAT rules and load balancers
- * are found as the switch or router that has them.
+ * Searches OVN's logical network, and returns the ids of the objects with the query in a name or an address, or at the
+ * start of their UUID. Exact matches come first, so that `10.0.0.1` finds that port before `10.0.0.10`. A match in an
+ * ACL, port group, route, NAT rule or load balancer finds the switch or router that has it.
  */
 export function search(network: Indexed, query: string): readonly string[] {
-  const wanted = query.trim().toLowerCase();
-  if (wanted === '') return [];
+  const needle = query.trim().toLowerCase();
+  if (needle === '') return [];
   const exact: string[] = [];
-  const partly: string[] = [];
-  const groupsOf = new Map<string, readonly string[]>();
+  const partial: string[] = [];
+  const groupsByPort = new Map<string, readonly string[]>();
   for (const { name, ports } of network.portGroups)
-    for (const port of ports) groupsOf.set(port, [...(groupsOf.get(port) ?? []), name]);
+    for (const port of ports) groupsByPort.set(port, [...(groupsByPort.get(port) ?? []), name]);
   for (const [id, object] of network.objects) {
-    const texts = textsOf(network, object, groupsOf).map((text) => text.toLowerCase());
-    // A few digits would be the start of some UUID by chance.
-    if (texts.includes(wanted) || (wanted.length >= 6 && id.startsWith(wanted))) exact.push(id);
-    else if (texts.some((text) => text.includes(wanted))) partly.push(id);
+    const texts = listSearchTexts(network, object, groupsByPort).map((text) => text.toLowerCase());
+    // Require six characters for a UUID, because a few digits would match the start of one by chance.
+    if (texts.includes(needle) || (needle.length >= 6 && id.startsWith(needle))) exact.push(id);
+    else if (texts.some((text) => text.includes(needle))) partial.push(id);
   }
-  return [...exact, ...partly];
+  return [...exact, ...partial];
 }
 
-/** @param groupsOf the port groups, by the name of each of their ports */
-function textsOf(
+/**
+ * Lists the searchable texts of an object.
+ * @param groupsByPort the names of the port groups, by the name of each of their ports
+ */
+function listSearchTexts(
   network: Indexed,
   { kind, owner, port }: NetworkObject,
-  groupsOf: ReadonlyMap<string, readonly string[]>,
+  groupsByPort: ReadonlyMap<string, readonly string[]>,
 ): readonly string[] {
   if (kind === 'switch' && port !== null) return [port.name, port.alias ?? '', port.mac ?? '', ...port.ips];
   if (kind === 'router' && port !== null)
@@ -37,16 +40,16 @@ function textsOf(
     alias,
     ...vips.map(({ vip }) => vip),
   ]);
-  const own =
+  const ruleTexts =
     kind === 'switch'
       ? [
           ...owner.subnets,
           ...withIds(network.acls, owner.acls).flatMap(({ name, match }) => [name, match]),
-          ...new Set(owner.ports.flatMap(({ name }) => groupsOf.get(name) ?? [])),
+          ...new Set(owner.ports.flatMap(({ name }) => groupsByPort.get(name) ?? [])),
         ]
       : [
           ...owner.nat.map(({ externalIp }) => externalIp),
           ...owner.routes.filter((route) => route.kind === 'static').map(({ prefix }) => prefix),
         ];
-  return [owner.name, owner.alias ?? '', ...own, ...balancers];
+  return [owner.name, owner.alias ?? '', ...ruleTexts, ...balancers];
 }

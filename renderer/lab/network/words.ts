@@ -3,7 +3,7 @@ import { ago, clockTime, count } from '../../lib/format.ts';
 
 const switches = (number: number) => count(number, 'switch', 'switches');
 
-/** Texts of the Network view, its side panel and the trace. */
+/** The texts of the Network view, its side panel and the packet trace. */
 export const networkWords = {
   views: { name: 'View', cluster: 'Cluster', network: 'Network', open: 'Show the network' },
   palette: {

@@ -10,10 +10,14 @@
   import { triedBy } from './tried.ts';
   import { sideWords as words } from './words.ts';
 
+  /**
+   * The frame around one side of a partition in the Cluster view. Its footer says whether a client on that side can
+   * write and read: as measured by Keep writing if that has a result, otherwise as forecast.
+   */
   interface Props {
     zone: Zone;
     index: number;
-    /** The client of Keep writing on this side. */
+    /** The Keep writing client on this side, or null if there is none. */
     client: WritingClient | null;
   }
   let { zone, index, client }: Props = $props();
@@ -24,9 +28,9 @@
   const forecast = $derived(
     lab.view === null || database === undefined ? null : sideForecast(lab.view, database, zone.nodes),
   );
-  const tried = $derived(client === null ? null : triedBy(client));
-  const shown = $derived(tried ?? forecast);
-  const source = $derived(tried === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''));
+  const measured = $derived(client === null ? null : triedBy(client));
+  const abilities = $derived(measured ?? forecast);
+  const source = $derived(measured === null ? words.forecast(database?.short ?? '') : words.tried(client?.node ?? ''));
 </script>
 
 <div
@@ -36,10 +40,10 @@
   style="left:{zone.left}px;top:{zone.top}px;width:{zone.right - zone.left}px;height:{zone.bottom - zone.top}px"
 >
   <p class="title"><b>{title}</b><span class="dim cut" title={forecast?.has}>{forecast?.has}</span></p>
-  {#if shown !== null}
+  {#if abilities !== null}
     <div class="client" style:height="{zone.footer}px">
       <p class="dim t12 cut" title={source}>{source}</p>
-      {#each [shown.writes, shown.reads] as { mark, text, why }, at (at)}
+      {#each [abilities.writes, abilities.reads] as { mark, text, why }, at (at)}
         <div class="ability" title={why === '' ? text : `${text}. ${why}`}>
           <Mark kind={mark} size={14} /><b class="cut">{text}</b>
           {#if why !== '' && zone.footer === footers.whole}<span class="sub t12 cut">{why}</span>{/if}

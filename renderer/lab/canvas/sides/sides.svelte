@@ -10,6 +10,10 @@
   import { arrowBetween, networkOf } from './lines.ts';
   import { sideWords as words } from './words.ts';
 
+  /**
+   * Depicts a partition in the Cluster view: a frame for each side, the cuts between the sides, and either the
+   * replication arrows or the network.
+   */
   interface Props {
     zones: readonly Zone[];
   }
@@ -18,9 +22,9 @@
   const writing = getWriting();
   const canvas = getCanvas();
 
-  const card = hasIncident() ? getIncident() : null;
-  const fault = $derived((card?.incident?.faults.findIndex(({ kind }) => kind === 'links') ?? -1) + 1);
-  /** A cut is between two sides, and passes behind the nodes that reach both. */
+  const incidentState = hasIncident() ? getIncident() : null;
+  const faultNumber = $derived((incidentState?.incident?.faults.findIndex(({ kind }) => kind === 'links') ?? -1) + 1);
+  /** The positions of the cuts. A cut runs between two sides, or behind the nodes that reach both. */
   const cuts = $derived(
     zones.flatMap((zone, at) => {
       const before = zones[at - 1];
@@ -49,7 +53,7 @@
 </Lines>
 {#each cuts as { zone, x }, at (at)}
   <b class="label t12" style="left:{x}px;top:{zone.top + 15}px">
-    {#if fault > 0}<FaultNumber number={fault} />{/if}{words.cut}
+    {#if faultNumber > 0}<FaultNumber number={faultNumber} />{/if}{words.cut}
   </b>
   {#if zone.side === null && zone.right - zone.left > 140}
     {@const y = Math.min(...zone.nodes.map((node) => canvas.places.get(node)?.y ?? 0)) - canvas.drawnBox.height / 2}

@@ -4,7 +4,10 @@ import { sideWords as words } from './words.ts';
 
 const readMarks = { current: 'ok', stale: 'warn', failed: 'danger' } as const;
 
-/** What the client of Keep writing on a side got. Null while it has no result. */
+/**
+ * Converts the results of the Keep writing client on one side of a partition into the write and read status that the
+ * side's frame shows. Returns null until the client has a result.
+ */
 export function triedBy(client: WritingClient): Omit<SideForecast, 'has'> | null {
   if (client.writes === null) return null;
   const counts = words.counts(client.acknowledged, client.failed);

@@ -1,4 +1,4 @@
-/** The picture of a partition. */
+/** The texts of the partition picture in the Cluster view. */
 export const sideWords = {
   forecast: (database: string) => `Forecast for a client of ${database}`,
   tried: (node: string) => `Tried by a client on ${node}`,

@@ -3,41 +3,42 @@ import type { Diagram } from './diagram.ts';
 import type { Elk } from './elk.ts';
 import { layoutOf, planOf, type Picture, type Plan } from './layout.ts';
 
-interface Wanted {
+/** A diagram to be laid out. */
+interface LayoutRequest {
   readonly diagram: Diagram;
   readonly plan: Plan;
-  /** The plan as a text. Diagrams with the same key have the same layout. */
+  /** The serialised plan. Diagrams with the same key have the same layout. */
   readonly key: string;
-  /** The same for the part that ELK arranges. */
+  /** The serialised `plan.graph`, which is the part that ELK lays out. */
   readonly graphKey: string;
 }
 
 /**
- * The picture of a changing diagram. ELK is only asked if a connected box or a line has changed its size, has come or
- * has gone.
+ * Keeps the layout of the Network view's diagram up to date as the diagram changes. ELK, the layout engine, is only
+ * called if a connected box or a line was added, removed or resized.
  */
 export class Arranged {
-  readonly #wanted: Wanted | null;
-  /** ELK's last result, with the newest diagram that it fits. */
-  #done = $state.raw<{ readonly of: Wanted; readonly graph: Plan['graph'] } | null>(null);
+  readonly #request: LayoutRequest | null;
+  /** ELK's last result, with the newest diagram for which it is valid. */
+  #result = $state.raw<{ readonly of: LayoutRequest; readonly graph: Plan['graph'] } | null>(null);
   #failure = $state.raw<string | null>(null);
-  #next: Wanted | null = null;
-  #isAsking = false;
-  readonly #key = $derived(this.#done?.of.key);
+  #next: LayoutRequest | null = null;
+  #isRunning = false;
+  readonly #key = $derived(this.#result?.of.key);
   readonly #layout = $derived(
-    this.#key === undefined ? null : untrack(() => this.#done && layoutOf(this.#done.of.plan, this.#done.graph)),
+    this.#key === undefined ? null : untrack(() => this.#result && layoutOf(this.#result.of.plan, this.#result.graph)),
   );
-  /** The previous picture stays until the next one is arranged. Null before the first one. */
+  /** The diagram with its layout. The previous picture stays until the next one is ready. Null before the first one. */
   readonly picture: Picture | null = $derived(
-    this.#layout && this.#done && { diagram: this.#done.of.diagram, layout: this.#layout },
+    this.#layout && this.#result && { diagram: this.#result.of.diagram, layout: this.#layout },
   );
 
   constructor(
     private readonly elk: Pick<Elk, 'layout'>,
-    diagramOf: () => Diagram | null,
+    getDiagram: () => Diagram | null,
   ) {
-    this.#wanted = $derived.by(() => {
-      const diagram = diagramOf();
+    this.#request = $derived.by(() => {
+      const diagram = getDiagram();
       if (diagram === null) return null;
       const plan = planOf(diagram);
       const graphKey = JSON.stringify(plan.graph);
@@ -45,7 +46,7 @@ export class Arranged {
     });
   }
 
-  /** Why there is no picture of the current diagram. */
+  /** Why the current diagram could not be laid out, or null. */
   get failure(): string | null {
     return this.#failure;
   }
@@ -54,29 +55,29 @@ export class Arranged {
     this.#failure = null;
   }
 
-  /** For an effect. */
+  /** Starts a layout whenever the diagram changes. Call it in an `$effect`. */
   readonly follow = (): (() => void) => {
-    this.#next = this.#failure === null ? this.#wanted : null;
-    if (this.#wanted === null) this.#done = null;
-    if (!this.#isAsking) untrack(() => void this.#arrange());
+    this.#next = this.#failure === null ? this.#request : null;
+    if (this.#request === null) this.#result = null;
+    if (!this.#isRunning) untrack(() => void this.#arrange());
     return () => (this.#next = null);
   };
 
-  /** Of the diagrams that come while ELK works, only the last one is arranged. */
+  /** Lays out the pending diagram. Of the diagrams that arrive while ELK is working, only the last is laid out next. */
   async #arrange(): Promise<void> {
-    this.#isAsking = true;
+    this.#isRunning = true;
     try {
-      for (let of = this.#next; of !== null && of !== this.#done?.of; of = this.#next) {
-        const known = of.graphKey === this.#done?.of.graphKey ? this.#done.graph : null;
-        const isEmpty = of.plan.graph.children?.length === 0;
-        const graph = known ?? (isEmpty ? of.plan.graph : await this.elk.layout(of.plan.graph));
-        if (this.#next !== null) this.#done = { of, graph };
+      for (let request = this.#next; request !== null && request !== this.#result?.of; request = this.#next) {
+        const reusableGraph = request.graphKey === this.#result?.of.graphKey ? this.#result.graph : null;
+        const isEmpty = request.plan.graph.children?.length === 0;
+        const graph = reusableGraph ?? (isEmpty ? request.plan.graph : await this.elk.layout(request.plan.graph));
+        if (this.#next !== null) this.#result = { of: request, graph };
       }
     } catch (error) {
       this.#failure = error instanceof Error ? error.message : String(error);
-      this.#done = null;
+      this.#result = null;
     } finally {
-      this.#isAsking = false;
+      this.#isRunning = false;
     }
   }
 }

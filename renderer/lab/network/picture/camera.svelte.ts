@@ -5,31 +5,32 @@ import type { Layout } from './layout.ts';
 import { middleOf, type Rect } from './shapes.ts';
 import { anchored, centred, fittingZoom, isWithin, worldOf, zoomRange } from './viewports.ts';
 
-/** Below these, the names of boxes and the rows of ports are not drawn (see `scaleAt`). */
-const leastZoom = { names: 0.3, rows: 0.58 };
-/** Room for the controls at the upper and the lower edge, in CSS pixels. */
+/** The zooms below which the names of boxes and the rows of ports are not drawn (see `getTextScale`). */
+const minZoom = { names: 0.3, rows: 0.58 };
+/** The margins that keep the picture clear of the controls, in CSS pixels. */
 const margin = { top: 44, bottom: 48, side: 16 };
 
-/** Which part of the picture is on the screen. It shows everything until the user moves it. */
+/** The viewport of the Network view's diagram. It fits the whole diagram until the user pans or zooms. */
 export class Camera {
   viewport = $state.raw<Viewport>({ x: 0, y: 0, zoom: 1 });
-  /** Of the canvas, in CSS pixels. */
+  /** The size of the canvas, in CSS pixels. */
   width = $state(0);
   height = $state(0);
-  /** The user is dragging or zooming. */
+  /** Whether the user is dragging or zooming at this moment. */
   isMoving = $state(false);
   isMoved = false;
   #lastDrawn: DrawnPart | null = null;
-  #before: Layout | null = null;
+  #previousLayout: Layout | null = null;
 
   /**
-   * @param of `above` and `below`: CSS pixels that are covered in addition to the margins
-   * @param tellFlow @xyflow/svelte 1.7.0 draws a bound viewport, but begins the next drag from the last one that it was
-   *   told
+   * @param getFraming returns the layout, and the heights in CSS pixels that are covered `above` and `below` in
+   *   addition to the margins
+   * @param setFlowViewport passes a viewport to xyflow: @xyflow/svelte 1.7.0 draws the bound viewport, but starts the
+   *   next drag from the last one set this way
    */
   constructor(
-    private readonly of: () => { readonly layout: Layout; readonly above: number; readonly below: number },
-    private readonly tellFlow: (viewport: Viewport) => void,
+    private readonly getFraming: () => { readonly layout: Layout; readonly above: number; readonly below: number },
+    private readonly setFlowViewport: (viewport: Viewport) => void,
   ) {}
 
   readonly drawn: DrawnPart = $derived.by(() => {
@@ -37,56 +38,60 @@ export class Camera {
     return (this.#lastDrawn = drawnPart(this.#lastDrawn, screen, this.viewport, this.isMoving));
   });
 
-  get #free(): Rect {
-    const y = margin.top + this.of().above;
-    const [width, height] = [this.width - 2 * margin.side, this.height - y - margin.bottom - this.of().below];
+  get #freeArea(): Rect {
+    const y = margin.top + this.getFraming().above;
+    const [width, height] = [this.width - 2 * margin.side, this.height - y - margin.bottom - this.getFraming().below];
     return { x: margin.side, y, width: Math.max(80, width), height: Math.max(40, height) };
   }
 
-  get #whole(): Rect {
-    const { width, height } = this.of().layout;
+  get #diagramBounds(): Rect {
+    const { width, height } = this.getFraming().layout;
     return { x: 0, y: 0, width, height };
   }
 
-  /** Reacts to a new layout, and to a new size of the canvas. For an effect. */
+  /** Adjusts the viewport to a new layout or a new size of the canvas. Call it in an `$effect`. */
   readonly follow = (): void => {
-    const [free, whole, { layout }] = [this.#free, this.#whole, this.of()];
-    const before = this.#before;
-    this.#before = layout;
+    const [free, whole, { layout }] = [this.#freeArea, this.#diagramBounds, this.getFraming()];
+    const before = this.#previousLayout;
+    this.#previousLayout = layout;
     untrack(() => {
-      if (!this.isMoved) this.#show(centred(whole, free, Math.max(leastZoom.names, fittingZoom(whole, free))));
+      if (!this.isMoved) this.#show(centred(whole, free, Math.max(minZoom.names, fittingZoom(whole, free))));
       else if (before !== null && before !== layout) this.#show(anchored(this.viewport, free, before, layout));
     });
   };
 
   fit(): void {
-    const zoom = fittingZoom(this.#whole, this.#free);
-    this.isMoved = zoom < leastZoom.names;
-    this.#show(centred(this.#whole, this.#free, zoom));
+    const zoom = fittingZoom(this.#diagramBounds, this.#freeArea);
+    this.isMoved = zoom < minZoom.names;
+    this.#show(centred(this.#diagramBounds, this.#freeArea, zoom));
   }
 
   zoomBy(factor: number): void {
     const zoom = Math.min(zoomRange.most, Math.max(zoomRange.least, this.viewport.zoom * factor));
-    this.#move(centred(worldOf(this.#free, this.viewport), this.#free, zoom));
+    this.#move(centred(worldOf(this.#freeArea, this.viewport), this.#freeArea, zoom));
   }
 
-  /** In CSS pixels. */
+  /** Pans by a distance in CSS pixels. */
   panBy(x: number, y: number): void {
     this.#move({ ...this.viewport, x: this.viewport.x + x, y: this.viewport.y + y });
   }
 
-  /** Moves a part of the world into view. @param needsRows zooms in if the rows of ports are not drawn */
+  /**
+   * Pans a rectangle (in world units) into view.
+   * @param needsRows whether to zoom in too, if the rows of ports are not drawn
+   */
   reveal(part: Rect, needsRows: boolean): void {
-    const zoom = needsRows && this.viewport.zoom < leastZoom.rows ? 1 : this.viewport.zoom;
-    if (zoom === this.viewport.zoom && isWithin(part, worldOf(this.#free, this.viewport))) return;
-    this.#move(centred({ ...middleOf(part), width: 0, height: 0 }, this.#free, zoom));
+    const zoom = needsRows && this.viewport.zoom < minZoom.rows ? 1 : this.viewport.zoom;
+    if (zoom === this.viewport.zoom && isWithin(part, worldOf(this.#freeArea, this.viewport))) return;
+    this.#move(centred({ ...middleOf(part), width: 0, height: 0 }, this.#freeArea, zoom));
   }
 
-  /** Shows a part of the world as large as possible, unless all of it can be read already. */
+  /** Zooms a rectangle (in world units) as large as possible, unless all of it is already visible and readable. */
   frame(part: Rect): void {
-    const zoom = fittingZoom(part, this.#free);
-    const isReadable = this.viewport.zoom >= Math.min(zoom, leastZoom.rows);
-    if (!isReadable || !isWithin(part, worldOf(this.#free, this.viewport))) this.#move(centred(part, this.#free, zoom));
+    const zoom = fittingZoom(part, this.#freeArea);
+    const isReadable = this.viewport.zoom >= Math.min(zoom, minZoom.rows);
+    if (!isReadable || !isWithin(part, worldOf(this.#freeArea, this.viewport)))
+      this.#move(centred(part, this.#freeArea, zoom));
   }
 
   #move(viewport: Viewport): void {
@@ -96,6 +101,6 @@ export class Camera {
 
   #show(viewport: Viewport): void {
     this.viewport = viewport;
-    this.tellFlow(viewport);
+    this.setFlowViewport(viewport);
   }
 }

@@ -8,34 +8,36 @@ import type { IconName } from './shapes.ts';
 
 const words = networkWords.picture;
 
-/** What the picture of a network says, without any positions. */
+/** The content of the Network view's diagram, without any positions. */
 export interface Diagram {
   readonly boxes: readonly Box[];
   readonly lines: readonly Line[];
 }
 
-/** A hop of the trace. The first one has the number 1. */
+/** A hop of the traced packet, as marked in the diagram. Hops are numbered from 1. */
 export interface Step {
   readonly number: number;
   readonly state: Hop['state'];
-  /** It is on the way back, of which the picture only shows where it stops. */
+  /** Whether the hop belongs to the reply. The diagram shows only the hop at which the reply stops. */
   readonly isAnswer: boolean;
 }
 
+/** A logical switch or router in the diagram. */
 export interface Box {
   readonly id: string;
   readonly kind: 'switch' | 'router';
   readonly name: string;
   readonly detail: Status;
-  /** It leads out of OVN or is behind a gateway, and belongs at the top. */
+  /** Whether the box leads out of OVN or is behind a gateway, and so belongs at the top. */
   readonly isUplink: boolean;
   readonly rows: readonly Row[];
   readonly step: Step | null;
   readonly isFound: boolean;
 }
 
+/** A row in a box: a port, or a summary of rules or hidden ports. */
 export interface Row {
-  /** Of the port. Null for a summary. */
+  /** The port's id, or null for a summary row. */
   readonly id: string | null;
   readonly icon: IconName;
   readonly name: string;
@@ -47,9 +49,10 @@ export interface Row {
   readonly isFound: boolean;
 }
 
+/** A connection between two boxes in the diagram. */
 export interface Line {
   readonly id: string;
-  /** Ids of boxes. */
+  /** The ids of the boxes at the two ends. */
   readonly from: string;
   readonly to: string;
   /** Ids of the ports at `from` and `to`. */
@@ -57,22 +60,28 @@ export interface Line {
   readonly name: string;
   readonly address: string;
   readonly status: Status | null;
-  /** All texts that `status` can have, so that a gateway moves without moving the picture. */
+  /**
+   * All texts that `status` can have. Room is reserved for the widest, so that a gateway's failover does not change the
+   * layout.
+   */
   readonly statusTexts: readonly string[];
-  /** The number of the hop that sends the packet over it, at each end. */
+  /** For each end, the number of the hop that sends the traced packet over this line from there, or null. */
   readonly leaves: readonly [number | null, number | null];
   readonly isFound: boolean;
 }
 
-/** What the user is looking at. */
+/** What the diagram highlights: the trace, the search results and the selection. */
 export interface Interest {
   readonly trace: Trace | null;
-  /** Ids. */
+  /** The ids of the search results. */
   readonly found: readonly string[];
   readonly selected: string | null;
 }
 
-/** With more ports than this, a box only has rows for those of interest, and at most as many unless more are traced. */
+/**
+ * A box with more ports than this has rows only for the selected, traced, found and faulty ones. This is also the limit
+ * for those rows, unless more ports are traced.
+ */
 export const mostRows = 6;
 
 interface Context {
@@ -82,30 +91,36 @@ interface Context {
   readonly selected: string | null;
 }
 
-/** A box for each switch and router, a line for each connection, and the other ports as rows of their box. */
+/**
+ * Builds the diagram of a network: a box for each switch and router, a line for each connection, and the other ports as
+ * rows of their box.
+ */
 export function diagramOf(network: Indexed, { trace, found, selected }: Interest): Diagram {
-  const { hops: there = [], answer = [] } = trace ?? {};
-  const hops = [...there, ...answer].flatMap((hop, index) => {
-    const isAnswer = index >= there.length;
+  const { hops: outbound = [], answer = [] } = trace ?? {};
+  const hops = [...outbound, ...answer].flatMap((hop, index) => {
+    const isAnswer = index >= outbound.length;
     return isAnswer && hop !== stopOf(answer) ? [] : { ...hop, number: index + 1, isAnswer };
   });
   const context = { network, hops, found: new Set(found), selected };
   return {
     boxes: [
-      ...network.routers.map((one) => routerBox(context, one)),
-      ...network.switches.map((one) => switchBox(context, one)),
+      ...network.routers.map((one) => buildRouterBox(context, one)),
+      ...network.switches.map((one) => buildSwitchBox(context, one)),
     ],
-    lines: network.connections.map((one) => lineOf(context, one)),
+    lines: network.connections.map((one) => buildLine(context, one)),
   };
 }
 
-/** A packet can pass a switch or router twice. */
-function hopAt({ hops }: Context, id: string) {
-  const own = hops.filter((hop) => hop.id === id);
-  return own.find(({ state }) => state === 'dropped' || state === 'unknown') ?? own[0] ?? null;
+/**
+ * Finds the trace's hop at an object. A packet can pass a switch or router twice, so a hop that drops it or is unknown
+ * is preferred.
+ */
+function findHop({ hops }: Context, id: string) {
+  const objectHops = hops.filter((hop) => hop.id === id);
+  return objectHops.find(({ state }) => state === 'dropped' || state === 'unknown') ?? objectHops[0] ?? null;
 }
 
-const summary = (icon: IconName, name: string, status: Status): Row => ({
+const summaryRow = (icon: IconName, name: string, status: Status): Row => ({
   id: null,
   icon,
   name,
@@ -117,7 +132,7 @@ const summary = (icon: IconName, name: string, status: Status): Row => ({
 
 const isGateway = (end: OwnedPort | undefined) => end?.kind === 'router' && end.port.gateways.length > 0;
 
-function switchBox(context: Context, owner: LogicalSwitch): Box {
+function buildSwitchBox(context: Context, owner: LogicalSwitch): Box {
   const { network, found } = context;
   const [subnet, ...others] = owner.subnets;
   const isRouted = owner.ports.some(({ id }) => network.peers.get(id)?.kind === 'router');
@@ -129,13 +144,13 @@ function switchBox(context: Context, owner: LogicalSwitch): Box {
     name: titleOf(owner),
     detail: { text: subnets ?? (isRouted ? '' : words.noRouter), tone: 'idle' },
     isUplink: owner.ports.some(({ id, type }) => type === 'localnet' || isGateway(network.peers.get(id))),
-    rows: [...ruleRows(context, owner), ...portRows(context, ports)],
-    step: hopAt(context, owner.id),
+    rows: [...buildRuleRows(context, owner), ...buildPortRows(context, ports)],
+    step: findHop(context, owner.id),
     isFound: found.has(owner.id),
   };
 }
 
-function routerBox(context: Context, owner: LogicalRouter): Box {
+function buildRouterBox(context: Context, owner: LogicalRouter): Box {
   const { pinnedTo, enabled, routes, nat } = owner;
   const node = pinnedTo === null ? null : placeName(pinnedTo);
   const parts = [
@@ -152,40 +167,44 @@ function routerBox(context: Context, owner: LogicalRouter): Box {
     name: titleOf(owner),
     detail: { text: parts.filter(Boolean).join(' · '), tone: !enabled || pinnedTo?.runs === false ? 'fault' : 'idle' },
     isUplink: false,
-    rows: portRows(context, ports),
-    step: hopAt(context, owner.id),
+    rows: buildPortRows(context, ports),
+    step: findHop(context, owner.id),
     isFound: context.found.has(owner.id),
   };
 }
 
 /**
- * One row that counts the ACLs and load balancers of a switch, or names the ACL that has decided about the traced
- * packet.
+ * Builds the row that counts a switch's ACLs and load balancers, or that names the ACL which allowed or dropped the
+ * traced packet. Empty if the switch has neither.
  */
-function ruleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly Row[] {
+function buildRuleRows(context: Context, { id, acls, loadBalancers }: LogicalSwitch): readonly Row[] {
   const counts = [
     ...(acls.length === 0 ? [] : [words.acls(acls.length)]),
     ...(loadBalancers.length === 0 ? [] : [words.balancers(loadBalancers.length)]),
   ];
   if (counts.length === 0) return [];
-  const hop = hopAt(context, id);
+  const hop = findHop(context, id);
   const matched = withIds(context.network.acls, hop?.matched ?? []);
-  const decides = matched.findLast(({ action }) =>
+  const decidingAcl = matched.findLast(({ action }) =>
     hop?.state === 'passed' ? action.startsWith('allow') : hop?.state === 'dropped' && /^(drop|reject)$/.test(action),
   );
-  if (hop === null || decides === undefined) return [summary('rules', counts.join(' · '), { text: '', tone: 'idle' })];
-  const name = decides.name === '' ? words.acl(decides.priority) : decides.name;
+  if (hop === null || decidingAcl === undefined)
+    return [summaryRow('rules', counts.join(' · '), { text: '', tone: 'idle' })];
+  const name = decidingAcl.name === '' ? words.acl(decidingAcl.priority) : decidingAcl.name;
   const status = { text: words.acls(acls.length), tone: 'plain' } as const;
   const row =
     hop.state === 'dropped'
-      ? summary('dropped', words.droppedBy(name), status)
-      : summary('allowed', words.allowedBy(name), status);
+      ? summaryRow('dropped', words.droppedBy(name), status)
+      : summaryRow('allowed', words.allowedBy(name), status);
   return [{ ...row, shortName: name, step: hop }];
 }
 
-function portRows(context: Context, all: readonly OwnedPort[]): readonly Row[] {
-  const ports = all.filter(({ port }) => !context.network.peers.has(port.id));
-  const rows = ports.map((one) => portRow(context, one));
+/**
+ * Builds the rows of the ports that are not drawn as lines. Beyond {@link maxPortRows}, the rest share a summary row.
+ */
+function buildPortRows(context: Context, allPorts: readonly OwnedPort[]): readonly Row[] {
+  const ports = allPorts.filter(({ port }) => !context.network.peers.has(port.id));
+  const rows = ports.map((one) => buildPortRow(context, one));
   if (rows.length <= mostRows) return rows;
   const chosen = new Set(rows.filter(({ id, step }) => step !== null || id === context.selected));
   const ranked = [...rows.filter(({ isFound }) => isFound), ...rows.filter(({ status }) => status.tone === 'fault')];
@@ -193,12 +212,12 @@ function portRows(context: Context, all: readonly OwnedPort[]): readonly Row[] {
   const ids = new Set([...chosen].map(({ id }) => id));
   const hidden = ports.filter(({ port }) => !ids.has(port.id));
   const name = chosen.size === 0 ? networkWords.ports(hidden.length) : words.morePorts(hidden.length);
-  const more = summary('more', name, troubleOf(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))));
+  const more = summaryRow('more', name, troubleOf(hidden.flatMap((one) => (one.kind === 'switch' ? one.port : []))));
   const isFound = hidden.some(({ port }) => context.found.has(port.id));
   return [...rows.filter((row) => chosen.has(row)), ...(hidden.length === 0 ? [] : [{ ...more, isFound }])];
 }
 
-function portRow(context: Context, owned: OwnedPort): Row {
+function buildPortRow(context: Context, owned: OwnedPort): Row {
   const { kind, port } = owned;
   const status = portStatus(context.network, owned);
   const isUplink = kind === 'switch' && port.type === 'localnet';
@@ -209,12 +228,12 @@ function portRow(context: Context, owned: OwnedPort): Row {
     name: titleOf(port),
     address: addresses[0] ?? '',
     status,
-    step: hopAt(context, port.id),
+    step: findHop(context, port.id),
     isFound: context.found.has(port.id),
   };
 }
 
-function lineOf({ network, hops, found }: Context, { id, a, b }: Connection): Line {
+function buildLine({ network, hops, found }: Context, { id, a, b }: Connection): Line {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? one.port : []));
   const gateway = routerPorts.find(({ gateways }) => gateways.length > 0);
   const disabled = { text: networkWords.states.disabled, tone: 'fault' } as const;

@@ -5,30 +5,31 @@ import { networkWords } from '../words.ts';
 const words = networkWords.view;
 
 /**
- * Milliseconds before each attempt to load the worker. Browsers cancel requests while the networks of a lab appear (see
- * lib/styles.ts).
+ * The delay before each attempt to load the worker. Retries are needed because browsers cancel requests while a lab's
+ * networks are created (see lib/styles.ts).
  */
-const pauses = [0, 50, 100, 200, 400, 800, 1600, 3200];
-/** Milliseconds for one response. */
-const limit = 120_000;
+const loadRetryDelaysMs = [0, 50, 100, 200, 400, 800, 1600, 3200];
+/** The timeout for one response of the worker. */
+const responseTimeoutMs = 120_000;
 
 /**
- * The Eclipse Layout Kernel in a worker, which is loaded for the first layout. Its file is shipped unchanged and on its
- * own, because it has another licence. The messages are those of `elk-api.js` in elkjs 0.13.0.
+ * Runs the Eclipse Layout Kernel (ELK), which lays out the Network view, in a worker that is loaded for the first
+ * layout. The worker's file is shipped unchanged and separately, because it has a different licence. The messages
+ * follow `elk-api.js` in elkjs 0.13.0.
  */
 export class Elk {
   #worker: Worker | null = null;
-  #last: Promise<unknown> = Promise.resolve();
+  #queue: Promise<unknown> = Promise.resolve();
   readonly #closed = new AbortController();
 
-  /** Calls run one after the other. @throws Error with a sentence for the user */
+  /** Lays out a graph. Calls run one after the other. @throws Error with a message for the user */
   layout(graph: ElkNode): Promise<ElkNode> {
-    const result = this.#last.then(async () => {
+    const result = this.#queue.then(async () => {
       this.#worker ??= await this.#start();
-      return this.#ask<ElkNode>(this.#worker, { cmd: 'layout', graph });
+      return this.#request<ElkNode>(this.#worker, { cmd: 'layout', graph });
     });
-    // The caller gets the error.
-    this.#last = result.catch(() => undefined);
+    // The caller receives the error through `result`, and the queue continues.
+    this.#queue = result.catch(() => undefined);
     return result;
   }
 
@@ -39,12 +40,12 @@ export class Elk {
 
   async #start(): Promise<Worker> {
     let cause: unknown;
-    for (const pause of pauses) {
-      await new Promise((resolve) => setTimeout(resolve, pause));
+    for (const delayMs of loadRetryDelaysMs) {
+      await new Promise((resolve) => setTimeout(resolve, delayMs));
       this.#closed.signal.throwIfAborted();
       const worker = new Worker(workerUrl);
       try {
-        await this.#ask(worker, { cmd: 'register', algorithms: ['layered'] });
+        await this.#request(worker, { cmd: 'register', algorithms: ['layered'] });
         return worker;
       } catch (error) {
         cause = error;
@@ -53,15 +54,18 @@ export class Elk {
     throw new Error(words.notLoaded, { cause });
   }
 
-  /** After a failure the worker is ended, since it may still be computing. */
-  async #ask<T>(worker: Worker, message: object): Promise<T> {
+  /**
+   * Sends a message to the worker and waits for its response. After a failure the worker is terminated, because it may
+   * still be computing.
+   */
+  async #request<T>(worker: Worker, message: object): Promise<T> {
     const done = new AbortController();
-    const timer = setTimeout(() => done.abort(), limit);
+    const timer = setTimeout(() => done.abort(), responseTimeoutMs);
     const signal = AbortSignal.any([done.signal, this.#closed.signal]);
     try {
       return await new Promise<T>((resolve, reject) => {
         signal.throwIfAborted();
-        signal.addEventListener('abort', () => reject(new Error(words.tooSlow(limit / 1000))));
+        signal.addEventListener('abort', () => reject(new Error(words.tooSlow(responseTimeoutMs / 1000))));
         worker.onerror = ({ message: why }) => reject(new Error(why));
         worker.onmessage = ({ data: { data, error } }: MessageEvent<{ data: T; error?: Error }>) =>
           error === undefined ? resolve(data) : reject(new Error(error.message));

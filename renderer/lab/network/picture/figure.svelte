@@ -2,19 +2,23 @@
   import type { Placed } from './figures.ts';
   import type { Shape } from './shapes.ts';
 
+  /** One box or line of the Network view's diagram in SVG, with a focusable button for each selectable part. */
   interface Props {
     placed: Placed;
     scale: number;
-    /** Id of the selected object. */
+    /** The id of the selected object. */
     selected: string | null;
-    /** Key of the only target that Tab leads to. */
+    /** The key of the diagram's only tab stop. */
     focused: string | null;
   }
   let { placed, scale, selected, focused }: Props = $props();
 
   const figure = $derived(placed.draw(scale));
   const first = $derived(figure.targets[0]);
-  /** Without its rows, a box stands for its ports too. */
+  /**
+   * Whether to outline the whole figure as selected. A box without its rows is also outlined if one of its ports is
+   * selected.
+   */
   const isOutlined = $derived((figure.targets.length === 1 ? placed.ids : first.ids).includes(selected ?? ''));
 </script>
 
@@ -32,7 +36,7 @@
   {/each}
 {/snippet}
 
-<!-- picture.svelte handles the clicks and the keys. -->
+<!-- picture.svelte handles clicks and keys, using the `data-` attributes. -->
 <g class={placed.kind} data-select={first.ids[0]} data-key={first.key} style:--scale={Math.min(scale, 8)}>
   {#if isOutlined}<path class="halo" d={figure.outline} />{/if}
   {#if figure.reach !== undefined}<path class="reach" d={figure.reach} />{/if}

@@ -3,19 +3,19 @@ import { drawLine } from './draw-line.ts';
 import type { Picture } from './layout.ts';
 import type { Figure, Point, Rect } from './shapes.ts';
 
-/** A box or a line with its place. It is only drawn when it is needed. */
+/** A box or a line of the Network view's diagram with its position. Its shapes are built on demand by `draw`. */
 export interface Placed {
   readonly key: string;
   readonly kind: 'switch' | 'router' | 'line';
-  /** Everything that it covers. */
+  /** The rectangle that contains all of it. */
   readonly bounds: Rect;
-  /** Ids of the objects that it shows. */
+  /** The ids of the objects that it shows. */
   readonly ids: readonly string[];
-  /** @param scale of its texts, see {@link scaleAt} */
+  /** Builds the shapes. @param scale the factor for its texts, see {@link getTextScale} */
   draw(scale: number): Figure;
 }
 
-/** In the order of drawing: the lines, then the boxes. */
+/** Lists the figures of a laid-out diagram in drawing order: the lines, then the boxes. */
 export function placedOf({ diagram, layout }: Picture): readonly Placed[] {
   const lines = diagram.lines.flatMap((line): Placed | [] => {
     const place = layout.lines.get(line.id);
@@ -44,15 +44,18 @@ export function placedOf({ diagram, layout }: Picture): readonly Placed[] {
   return [...lines, ...boxes];
 }
 
-/** The smallest rectangle that has all of these points. */
+/** Returns the smallest rectangle that contains all of these points. */
 export function around(points: readonly Point[]): Rect {
   const [xs, ys] = [points.map(({ x }) => x), points.map(({ y }) => y)];
   const [x, y] = [Math.min(...xs), Math.min(...ys)];
   return { x, y, width: Math.max(...xs) - x, height: Math.max(...ys) - y };
 }
 
-/** Few steps, so that zooming rarely draws anything anew. */
+/** The possible text scales. There are few, so that zooming rarely causes a redraw. */
 export const scales = [1, 1.15, 1.35, 1.6, 2.2, 3.1, 4.6, Infinity];
 
-/** The factor that keeps texts of 12 world units at 11 pixels or more. Infinity if there is no room for any text. */
+/**
+ * Returns the scale that keeps a text of 12 world units at 11 pixels or more at this zoom. Infinity means that there is
+ * no room for any text.
+ */
 export const scaleAt = (zoom: number): number => scales.find((scale) => 12 * scale * zoom >= 11) ?? Infinity;

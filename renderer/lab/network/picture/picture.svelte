@@ -20,11 +20,15 @@
   import { middleOf, type Target } from './shapes.ts';
   import { touches, zoomRange } from './viewports.ts';
 
+  /**
+   * The diagram in the Network view. It renders the visible boxes and lines as SVG, uses xyflow for panning and
+   * zooming, and handles selection, the keyboard and export.
+   */
   interface Props {
     picture: Picture;
-    /** Height of the notes that cover its upper edge, in CSS pixels. */
+    /** The height of the notes that cover the diagram's upper edge, in CSS pixels. */
     above: number;
-    /** More buttons. */
+    /** Further buttons, shown beside the zoom controls. */
     tools: Snippet;
   }
   let { picture, above, tools }: Props = $props();
@@ -34,7 +38,7 @@
   const network = getNetwork();
   const words = networkWords.view;
   const layout = $derived(picture.layout);
-  /** The events at the cursor of the recorder cover the lower edge. */
+  /** The height in CSS pixels that the list of events at the recorder's cursor covers at the lower edge. */
   const below = $derived(lab.past.cursor === null ? 0 : 40);
   const framing = $derived({ layout, above, below });
   const flow = useSvelteFlow();
@@ -48,42 +52,43 @@
   let lastFocused = $state<string | null>(null);
   const placed = $derived(placedOf(picture));
   const scale = $derived(scaleAt(camera.drawn.zoom));
-  const holder = $derived(
+  const tabStopFigure = $derived(
     placed.find(({ key, ids }) => key === lastFocused || ids.includes(lastFocused ?? '')) ??
       placed.find(({ kind }) => kind !== 'line'),
   );
   const focused = $derived(
-    holder?.draw(scale).targets.find(({ key }) => key === lastFocused)?.key ?? holder?.key ?? null,
+    tabStopFigure?.draw(scale).targets.find(({ key }) => key === lastFocused)?.key ?? tabStopFigure?.key ?? null,
   );
   const selected = $derived(placed.find(({ ids }) => ids.includes(lab.object ?? '')));
-  const drawn = $derived(
-    placed.filter((one) => one === holder || one === selected || touches(one.bounds, camera.drawn.bounds)),
+  const renderedFigures = $derived(
+    placed.filter((one) => one === tabStopFigure || one === selected || touches(one.bounds, camera.drawn.bounds)),
   );
 
-  // A port of a large switch only has a place after the next layout, so this waits for it.
-  const toReveal = $derived(selected === undefined || camera.width === 0 ? null : lab.object);
+  // The selected object to pan to. A port of a large switch only gets its row in the next layout, so this waits until
+  // it has a figure.
+  const idToReveal = $derived(selected === undefined || camera.width === 0 ? null : lab.object);
   $effect(() => {
-    const id = toReveal;
+    const id = idToReveal;
     if (id === null) return;
     untrack(() => {
       const target = selected?.draw(1).targets.find(({ ids }) => ids.includes(id));
-      // What was clicked is in view already, if only partly.
+      // A target that was just clicked is already in view, at least partly.
       if (target === undefined || target.key === lastFocused) return;
       lastFocused = target.key;
       camera.reveal(target.bounds, target.key !== selected?.key);
     });
   });
 
-  const traced = $derived(picture.diagram.boxes.filter(({ step }) => step !== null));
-  const toFrame = $derived(
-    camera.width === 0 || traced.length === 0
+  const tracedBoxes = $derived(picture.diagram.boxes.filter(({ step }) => step !== null));
+  const traceKey = $derived(
+    camera.width === 0 || tracedBoxes.length === 0
       ? ''
-      : [network.trace.current?.at, ...traced.map(({ id }) => id)].join(' '),
+      : [network.trace.current?.at, ...tracedBoxes.map(({ id }) => id)].join(' '),
   );
   $effect(() => {
-    if (toFrame === '') return;
+    if (traceKey === '') return;
     untrack(() => {
-      const boxes = traced.flatMap(({ id }) => layout.boxes.get(id) ?? []);
+      const boxes = tracedBoxes.flatMap(({ id }) => layout.boxes.get(id) ?? []);
       camera.frame(around(boxes.flatMap((box) => [box, { x: box.x + box.width, y: box.y + box.height }])));
     });
   });
@@ -103,23 +108,23 @@
     void tick().then(() => element?.querySelector<SVGElement>('rect[tabindex="0"]')?.focus({ preventScroll: true }));
   }
 
-  /** The same keys as on a node of the Cluster view. */
+  /** Handles the same keys as a node in the Cluster view. */
   function onkeydown(event: KeyboardEvent): void {
     const { select, key } = event.target instanceof SVGElement ? event.target.dataset : {};
-    const does = keyOf('node', event);
-    if (select === undefined || key === undefined || does === null || does === 'menu') return;
+    const shortcut = keyOf('node', event);
+    if (select === undefined || key === undefined || shortcut === null || shortcut === 'menu') return;
     event.preventDefault();
     event.stopPropagation();
-    const targetsOf = (figures: typeof placed) => figures.flatMap((one) => one.draw(scale).targets);
-    if (does === 'neighbour') {
-      const targets = targetsOf(placed);
+    const listTargets = (figures: typeof placed) => figures.flatMap((one) => one.draw(scale).targets);
+    if (shortcut === 'neighbour') {
+      const targets = listTargets(placed);
       const next = nearestNode(new Map(targets.map((one) => [one.key, middleOf(one.bounds)])), key, wayOf(event));
       goTo(targets.find((one) => one.key === next));
-    } else if (does === 'ends')
-      goTo(targetsOf(placed.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
-    else if (does === 'pan') camera.panBy(...panOf(wayOf(event)));
-    else if (does === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
-    else if (does === 'fit') camera.fit();
+    } else if (shortcut === 'ends')
+      goTo(listTargets(placed.filter(({ kind }) => kind !== 'line')).at(event.key === 'Home' ? 0 : -1));
+    else if (shortcut === 'pan') camera.panBy(...panOf(wayOf(event)));
+    else if (shortcut === 'zoom') camera.zoomBy(event.key === '-' ? 0.8 : 1.25);
+    else if (shortcut === 'fit') camera.fit();
     else network.select(select);
   }
 
@@ -164,7 +169,7 @@
     <ViewportPortal target="back">
       <div class="world" style="width:{layout.width}px;height:{layout.height}px" style:scale={1 / camera.drawn.zoom}>
         <svg role="presentation" style:scale={camera.drawn.zoom}>
-          {#each drawn as one (one.key)}<Figure placed={one} {scale} selected={lab.object} {focused} />{/each}
+          {#each renderedFigures as one (one.key)}<Figure placed={one} {scale} selected={lab.object} {focused} />{/each}
         </svg>
       </div>
     </ViewportPortal>
@@ -193,14 +198,17 @@
     cursor: grabbing;
   }
   /*
-   * The browser then moves an image instead of drawing each frame. It would stay blurred after zooming, so this ends
-   * with the movement.
+   * While moving, let the browser move a cached image instead of drawing each frame. The image would stay blurred after
+   * zooming, so this applies only during the movement.
    */
   .moving :global(.svelte-flow__viewport),
   .moving .world {
     will-change: transform;
   }
-  /* Chromium draws a moving layer at 100 % or more. With two opposite scales, its 100 % is the size on the screen. */
+  /*
+   * Chromium rasterises a moving layer at 100 % or more. Two opposite scales make its 100 % equal to the size on the
+   * screen.
+   */
   .world,
   svg {
     transform-origin: 0 0;

@@ -5,18 +5,18 @@ import { placedOf } from './figures.ts';
 import { area, type Shape } from './shapes.ts';
 import { printable } from './text.ts';
 
-/** Pixels that a canvas can have in all browsers, on one side and in all. */
-const most = { side: 16_384, area: 64_000_000 };
+/** The largest canvas that all browsers support, in pixels: the length of a side, and the total area. */
+const maxCanvasPx = { side: 16_384, area: 64_000_000 };
 
-/** Around the picture, in world units. */
+/** The margin around an exported picture, in world units. */
 const svgMargin = 24;
 
-const escaped = (text: string) => printable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
+const escapeXml = (text: string) => printable(text).replace(/[<>&"']/g, (one) => `&#${one.charCodeAt(0)};`);
 
 /**
- * Saves the picture in the colours of the current theme. A PNG has two pixels for each of the screen, unless that is
- * too large for a canvas.
- * @param name of the file, without its extension
+ * Saves the Network view's diagram as a file, in the colours of the current theme. A PNG has twice the screen's
+ * resolution, unless that is too large for a canvas.
+ * @param name the file's name, without its extension
  * @throws Error if the browser cannot create the PNG
  */
 export async function savePicture(picture: Picture, name: string, format: 'svg' | 'png'): Promise<void> {
@@ -25,11 +25,11 @@ export async function savePicture(picture: Picture, name: string, format: 'svg' 
   if (format === 'svg') return saveText(`${name}.svg`, svg, 'image/svg+xml');
 
   const image = new Image();
-  // The security policy allows images from `data:`, but not from `blob:`.
+  // The content security policy allows images from `data:`, but not from `blob:`.
   image.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
   await image.decode();
   const { width, height } = image;
-  const scale = Math.min(2, most.side / Math.max(width, height), Math.sqrt(most.area / (width * height)));
+  const scale = Math.min(2, maxCanvasPx.side / Math.max(width, height), Math.sqrt(maxCanvasPx.area / (width * height)));
   const canvas = new OffscreenCanvas(Math.floor(width * scale), Math.floor(height * scale));
   const context = canvas.getContext('2d');
   if (context === null) throw new Error(networkWords.view.notExported);
@@ -38,20 +38,22 @@ export async function savePicture(picture: Picture, name: string, format: 'svg' 
 }
 
 /**
- * The whole picture as a file that needs nothing else. Shortened names are complete in the tooltips.
- * @param valueOf of a token such as `--ink`
+ * Renders the whole diagram as a self-contained SVG document. Tooltips have the full text of shortened names.
+ * @param resolveToken returns the value of a CSS variable such as `--ink`
  */
-export function svgOf(picture: Picture, valueOf: (token: string) => string): string {
+export function svgOf(picture: Picture, resolveToken: (token: string) => string): string {
   const element = ({ tag, attributes, text = '' }: Shape) => {
     const pairs = Object.entries(attributes).map(([name, value]) => {
-      const plain = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => valueOf(token));
-      return ` ${name}="${escaped(plain.replace(/\s+/g, ' ').trim())}"`;
+      const plain = String(value).replace(/var\((--[\w-]+)\)/g, (_, token: string) => resolveToken(token));
+      return ` ${name}="${escapeXml(plain.replace(/\s+/g, ' ').trim())}"`;
     });
-    return `<${tag}${pairs.join('')}>${escaped(text)}</${tag}>`;
+    return `<${tag}${pairs.join('')}>${escapeXml(text)}</${tag}>`;
   };
   const figures = placedOf(picture).map((placed) => {
     const { shapes, targets } = placed.draw(1);
-    const parts = targets.map((one) => `<g><title>${escaped(one.name)}</title>${one.shapes.map(element).join('')}</g>`);
+    const parts = targets.map(
+      (one) => `<g><title>${escapeXml(one.name)}</title>${one.shapes.map(element).join('')}</g>`,
+    );
     return `<g class="${placed.kind}">${shapes.map(element).join('')}${parts.join('')}</g>`;
   });
   const [width, height] = [picture.layout.width + 2 * svgMargin, picture.layout.height + 2 * svgMargin];

@@ -1,57 +1,58 @@
 import { printable, type Font } from './text.ts';
 
-/** In world units, which are CSS pixels at a zoom of 100 %. */
+/** A point of the Network view's diagram in world units, which are CSS pixels at a zoom of 100 %. */
 export interface Point {
   readonly x: number;
   readonly y: number;
 }
 
-/** `x` and `y` are its upper left corner. */
+/** A rectangle whose upper left corner is at `x` and `y`. */
 export interface Rect extends Point {
   readonly width: number;
   readonly height: number;
 }
 
 /**
- * An element of SVG. The screen and the exported files are made of the same shapes. Colours and fonts are tokens, e.g.
- * `var(--ink)`.
+ * An SVG element as plain data, so that the screen and the exported files are built from the same shapes. Colours and
+ * fonts are CSS variables, e.g. `var(--ink)`.
  */
 export interface Shape {
   readonly tag: 'rect' | 'circle' | 'path' | 'text';
   readonly attributes: Readonly<Record<string, string | number>>;
   readonly text?: string;
-  /** It belongs to this hop of a trace, and appears in its turn. */
+  /** The number of the trace hop that the shape belongs to. The hops' shapes appear in that order. */
   readonly hop?: number;
 }
 
 /** A part of a figure that can be selected and focused. */
 export interface Target {
-  /** Unique in the picture. */
+  /** A key that is unique in the diagram. */
   readonly key: string;
-  /** Ids of what it stands for. A click selects the first one. */
+  /** The ids of the objects that the target represents. A click selects the first. */
   readonly ids: readonly [string, ...string[]];
-  /** Everything that it says, without abbreviations. */
+  /** The accessible name, with all of the target's texts unabbreviated. */
   readonly name: string;
   readonly bounds: Rect;
   readonly shapes: readonly Shape[];
 }
 
-/** A box or a line as it is drawn. */
+/** The drawing of a box or a line. */
 export interface Figure {
-  /** Drawn first. A click on them is one on the first target. */
+  /** The background shapes, drawn first. A click on them counts as a click on the first target. */
   readonly shapes: readonly Shape[];
   readonly targets: readonly [Target, ...Target[]];
-  /** The path that shows that the first target is selected. */
+  /** The SVG path that is highlighted while the first target is selected. */
   readonly outline: string;
   /** For a line, the path near which a click selects it. */
   readonly reach?: string;
 }
 
-/** A token of lib/tokens.css, without its hyphens. */
+/** The name of a colour variable in lib/tokens.css, without its leading hyphens. */
 export type Colour = string;
+/** Returns the value for an SVG `fill` or `stroke` attribute. */
 export const paint = (colour: Colour | null): string => (colour === null ? 'none' : `var(--${colour})`);
 
-/** On a grid of 16. */
+/** The SVG paths of the Network view's icons, on a 16 × 16 grid. */
 export const iconPaths = {
   switch: 'M2.5 5.25h11M11 2.75l2.5 2.5-2.5 2.5M13.5 10.75h-11M5 8.25l-2.5 2.5 2.5 2.5',
   router:
@@ -67,16 +68,17 @@ export const iconPaths = {
 } as const;
 export type IconName = keyof typeof iconPaths;
 
+/** Returns the centre of a rectangle. */
 export const middleOf = ({ x, y, width, height }: Rect): Point => ({ x: x + width / 2, y: y + height / 2 });
 
-/** @param at its middle */
+/** Builds the shape of an icon. @param at its centre */
 export function icon(name: IconName, at: Point, size: number, colour: Colour): Shape {
   const transform = `translate(${at.x - size / 2} ${at.y - size / 2}) scale(${size / 16})`;
   const round = { 'stroke-linecap': 'round', 'stroke-linejoin': 'round', 'stroke-width': 1.5 };
   return { tag: 'path', attributes: { ...round, d: iconPaths[name], transform, fill: 'none', stroke: paint(colour) } };
 }
 
-/** @param at `y` is the middle of the line */
+/** Builds the shape of one line of text. @param at the anchor, whose `y` is the vertical centre of the line */
 export function label(text: string, at: Point, font: Font, colour: Colour, anchor = 'start'): Shape {
   const attributes = {
     x: at.x,
@@ -90,11 +92,12 @@ export function label(text: string, at: Point, font: Font, colour: Colour, ancho
   return { tag: 'text', attributes, text: printable(text) };
 }
 
+/** Builds the shape of a filled rectangle with rounded corners. */
 export function area({ x, y, width, height }: Rect, radius: number, colour: Colour): Shape {
   return { tag: 'rect', attributes: { x, y, width, height, rx: radius, fill: paint(colour) } };
 }
 
-/** The path around a rectangle with round corners. */
+/** Builds the SVG path of a rectangle with corners of radius `r`. */
 export function roundPath({ x, y, width, height }: Rect, r: number): string {
   const corner = (dx: number, dy: number) => `a${r} ${r} 0 0 1 ${dx * r} ${dy * r}`;
   const [across, down] = [width - 2 * r, height - 2 * r];
