@@ -10,12 +10,15 @@ import { execute } from '../../../core/steps/execute.ts';
 import { ExecutionRecord } from '../../../core/steps/execution-record.ts';
 import { withStep, type Backend, type ScriptCall } from './backend.ts';
 
-/** The backend for a test of this recipe on real engines. @param file null if it is built in */
+/**
+ * Creates the backend with which a recipe test runs the recipe's scripts on real engines.
+ * @param file the recipe folder's file; null for a built-in recipe
+ */
 export function backendOf(
   file: RecipeFile | null,
-  given: Pick<Backend, 'client' | 'openTrials'> & { readonly engine: Pick<Engines, 'list' | 'exec' | 'of'> },
+  services: Pick<Backend, 'client' | 'openTrials'> & { readonly engine: Pick<Engines, 'list' | 'exec' | 'of'> },
 ): Backend {
-  const { client, engine, openTrials } = given;
+  const { client, engine, openTrials } = services;
   return {
     client,
     engine,
@@ -23,7 +26,7 @@ export function backendOf(
     runScript: (view, node, script, limits) => {
       const id = view.nodes.find(({ name }) => name === node)?.id;
       if (id === undefined) return Promise.reject(new LabError('node/not-running', `${node} does not exist.`));
-      const environment = { ...valuesOf(file, view, node, script), ...script.values };
+      const environment = { ...getScriptVariables(file, view, node, script), ...script.values };
       return engine.exec(id, scriptWords(script.text, script.user, limits.timeout), { ...limits, environment });
     },
     leave: async (view, node, signal) => {
@@ -33,21 +36,29 @@ export function backendOf(
   };
 }
 
-function valuesOf(file: RecipeFile | null, view: LabView, node: string, { kind }: ScriptCall): Record<string, string> {
-  const addressOf = (name: string | null) => view.nodes.find((one) => one.name === name)?.addresses[0]?.address ?? '';
-  const withAddresses = (all: readonly string[]) => memberValues(all.map((one) => [one, addressOf(one)]));
+function getScriptVariables(
+  file: RecipeFile | null,
+  view: LabView,
+  node: string,
+  { kind }: ScriptCall,
+): Record<string, string> {
+  const getAddress = (name: string | null) => view.nodes.find((one) => one.name === name)?.addresses[0]?.address ?? '';
+  const withAddresses = (names: readonly string[]) => memberValues(names.map((one) => [one, getAddress(one)]));
   if (file === null) {
-    // The nodes of a folder have the first two in their environment.
-    const all = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
-    return { node, address: addressOf(node), ...withAddresses(all) };
+    // The nodes of a recipe folder have `node` and `address` in their environment. Those of a built-in recipe do not.
+    const memberNames = view.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
+    return { node, address: getAddress(node), ...withAddresses(memberNames) };
   }
   if (kind === 'node') return {};
   const { all, leader } = membersIn(file, view);
   const values = withAddresses(all);
-  return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: addressOf(leader) };
+  return kind === 'client' ? values : { ...values, leader: leader ?? '', leaderAddress: getAddress(leader) };
 }
 
-/** No call runs only a part of a removal, so its steps are executed here. They are all commands. */
+/**
+ * Runs the recipe's `leave` steps for a node without removing it. No RPC call runs only this part of a removal, so the
+ * steps are executed here. They are all commands, so they need no images and no waits.
+ */
 async function leave(
   file: RecipeFile,
   engine: Awaited<ReturnType<Engines['of']>>,

@@ -7,22 +7,25 @@ import type { ExecResult } from '../../../engines/node-access.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 import type { OpenTrials } from '../open-trials.ts';
 
-/** A script of the recipe, with the variables that it gets apart from those of its lab and node. */
+/** A script of the recipe to run in a node, with any variables in addition to those of its lab and node. */
 export interface ScriptCall {
   readonly text: string;
   readonly user: string | null;
-  /** `node`: e.g. a status. `client`: of the canary. `step`: it also gets the leader. */
+  /**
+   * Decides which variables the script gets. `node`: only the node's, e.g. for a status script. `client`: also the
+   * members, for the test client. `step`: also the leader.
+   */
   readonly kind: 'node' | 'client' | 'step';
   readonly values?: Readonly<Record<string, string>>;
 }
 
-/** What a test uses of Quorate. */
+/** The services of Quorate that a recipe test uses. */
 export interface Backend {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly engine: Pick<LabListing, 'list'>;
   readonly openTrials: Pick<OpenTrials, 'write' | 'forget'>;
   /**
-   * Runs a script as the recipe's labs do. `timeout` is in ms.
+   * Runs a script in a node, as the recipe's labs do. `timeout` is in milliseconds.
    * @throws LabError 'node/not-running' | 'cancelled' | 'engine/*'
    */
   runScript(
@@ -31,11 +34,14 @@ export interface Backend {
     script: ScriptCall,
     limits: { readonly timeout: number; readonly signal: AbortSignal },
   ): Promise<ExecResult>;
-  /** Runs the steps of `leave` for a node, and keeps the node. @throws LabError of the step */
+  /** Runs the recipe's `leave` steps for a node, without removing the node. @throws LabError of the step */
   leave(view: LabView, node: string, signal: AbortSignal): Promise<void>;
 }
 
-/** Waits for the end of a run. @throws LabError of the run, see {@link withStep}; 'cancelled' */
+/**
+ * Waits for the end of a run, and returns its steps.
+ * @throws LabError of the run, see {@link withFailedStep}; 'cancelled'
+ */
 export async function finished({ client }: Backend, runId: string, signal: AbortSignal): Promise<readonly StepView[]> {
   let steps: readonly StepView[] = [];
   try {
@@ -47,8 +53,8 @@ export async function finished({ client }: Backend, runId: string, signal: Abort
 }
 
 /**
- * An error with the title of the step that has failed, and with what its command has printed. Secrets are masked in
- * both.
+ * Returns the error of the failed step, with the step's title and its command's output. Secrets are masked in both.
+ * Returns `error` if no step has failed.
  */
 export function withStep(error: unknown, steps: readonly StepView[]): unknown {
   const step = steps.find(({ state }) => state === 'failed');
@@ -58,14 +64,14 @@ export function withStep(error: unknown, steps: readonly StepView[]): unknown {
   return fromWireError({ ...step.error, message, ...(output === '' ? {} : { detail: output }) });
 }
 
-/** Destroys a lab with its snapshots. Nothing cancels this. @returns the names of what is left */
+/** Destroys a lab with its snapshots. It cannot be cancelled. @returns the names of the resources that remain */
 export async function removeLab(backend: Backend, lab: string): Promise<readonly string[]> {
   const { client, engine } = backend;
   try {
     const { runId } = await client.call('lab.destroy', { lab });
     await finished(backend, runId, new AbortController().signal);
   } catch (error) {
-    // A cancelled deploy has removed it already.
+    // An unknown lab is fine: a cancelled deploy has already removed it.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
   }
   await backend.openTrials.forget(lab);

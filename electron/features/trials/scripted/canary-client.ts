@@ -10,37 +10,43 @@ import { lastLines } from './last-lines.ts';
 import { workingNodes } from '../../../../shared/verdict/working.ts';
 
 /**
- * Milliseconds for one script of the canary. A drill allows less, but a slow write must not look like a refused one
- * here.
+ * The timeout for one script of the test client. A drill allows less, but here a slow write must not look like a
+ * refused one.
  */
-const scriptTimeout = 10_000;
+const scriptTimeoutMs = 10_000;
 
-/** Milliseconds between two attempts at a script that has failed. */
-const retryPause = 500;
+/** The delay between two attempts at a script that has failed. */
+const retryDelayMs = 500;
 
-/** The time of a few writes, which a wait gains for each step of `slowdown`. */
+/** Roughly the duration of a few writes. A wait is extended by this for each step of `slowdown`. */
 const slowdownGraceMs = 3000;
 
 type ScriptName = 'prepare' | 'write' | 'has' | 'list' | 'remove' | 'probe' | 'probeFollower' | 'works';
 
 type Values = { readonly n?: number; readonly server?: string };
 
-/** What a script has printed, for the author. */
+/** Formats how a script ended, and the end of its output, for the recipe's author. */
 export function printedBy(name: string, node: string, { stdout, stderr, exitCode, timedOut }: ExecResult): string[] {
-  const end = timedOut ? 'did not end in time' : `ended with exit code ${exitCode}`;
-  return [`${name} on ${node} ${end}`, ...lastLines(`${stdout}\n${stderr}`).map((line) => `  ${line}`)];
+  const ending = timedOut ? 'did not end in time' : `ended with exit code ${exitCode}`;
+  return [`${name} on ${node} ${ending}`, ...lastLines(`${stdout}\n${stderr}`).map((line) => `  ${line}`)];
 }
 
-/** The scripts of a recipe's canary in one lab, with a series of their own. */
+/**
+ * The test client of a recipe test. It runs the recipe's `canary` scripts (`write`, `has`, `list` and so on) in the
+ * nodes of one lab, and writes its own series of numbered rows.
+ */
 export class CanaryClient {
-  /** Acknowledged writes that have reached all copies. They must outlive every loss that the verdict allows. */
+  /**
+   * The numbers of the acknowledged writes that have reached all replicas. They must survive every loss that the
+   * headline allows.
+   */
   readonly rows = new Set<number>();
   readonly canary: ClientScripts;
-  /** What the last script that failed has printed. */
+  /** The output of the last script that failed. */
   lastFailure: readonly string[] = [];
-  /** See `Trouble.slowdown`. */
+  /** The factor by which a trouble slows clients down, see `Trouble.slowdown`. */
   slowdown = 1;
-  #count = 0;
+  #lastWriteNumber = 0;
 
   /** @throws LabError 'input/invalid' if the recipe has no canary */
   constructor(
@@ -53,106 +59,117 @@ export class CanaryClient {
     this.canary = recipe.canary;
   }
 
-  /** Milliseconds within which writes must work again. */
+  /** The time within which writes must work again after a fault. */
   get failover(): number {
     return (this.canary.failover * 1000 + (this.slowdown - 1) * slowdownGraceMs) * this.lab.factor;
   }
 
-  /** Milliseconds for what needs no failover, e.g. for a write to reach a copy. */
+  /** The timeout for anything that needs no failover, e.g. for a write to reach a replica. */
   get timeout(): number {
-    return Math.max(this.failover, scriptTimeout * this.lab.factor);
+    return Math.max(this.failover, scriptTimeoutMs * this.lab.factor);
   }
 
   get roles(): Roles {
     return new Roles(this.recipe, this.lab.view);
   }
 
-  /** A number that was not written yet. */
+  /** Returns a write number that has not been used yet. */
   next(): number {
-    return ++this.#count;
+    return ++this.#lastWriteNumber;
   }
 
-  /** Runs a script once. One that the recipe does not have succeeds, and one on a node that has just ended fails. */
+  /**
+   * Runs a script once. A script that the recipe does not define succeeds, and one on a node that has just stopped
+   * fails.
+   */
   async run(name: ScriptName, node: string, values: Values = {}, signal?: AbortSignal) {
     const text = this.canary[name] ?? null;
     if (text === null) return { exitCode: 0, stdout: '', stderr: '', timedOut: false };
-    const given = {
+    const variables = {
       ...(this.slowdown > 1 && { slowdown: String(this.slowdown) }),
       ...(['write', 'has', 'remove'].includes(name) ? { drill: this.drill } : {}),
       ...Object.fromEntries(Object.entries(values).map(([key, value]) => [key, String(value)])),
     };
-    const script = { text, user: this.canary.user ?? null, kind: 'client', values: given } as const;
-    const result = await this.lab.run(node, script, scriptTimeout * this.slowdown, signal).catch(asFailure);
+    const script = { text, user: this.canary.user ?? null, kind: 'client', values: variables } as const;
+    const result = await this.lab.run(node, script, scriptTimeoutMs * this.slowdown, signal).catch(asFailure);
     if (result.exitCode !== 0) this.lastFailure = printedBy(`canary.${name}`, node, result);
     return result;
   }
 
-  /** Runs a script on one node after the other, until it succeeds. @returns what it has printed; null at the limit */
+  /** Runs a script on one node after another, until it succeeds. @returns its output; null on timeout */
   async succeed(name: ScriptName, values = (): Values => ({}), nodes?: readonly string[]): Promise<string | null> {
-    let printed: string | null = null;
+    let output: string | null = null;
     let attempts = 0;
     await this.#retry(async () => {
-      const among = nodes ?? this.lab.members;
-      const node = among[attempts++ % among.length];
+      const candidates = nodes ?? this.lab.members;
+      const node = candidates[attempts++ % candidates.length];
       const result = node === undefined ? null : await this.run(name, node, values());
-      if (result?.exitCode === 0) printed = result.stdout;
-      return printed !== null;
+      if (result?.exitCode === 0) output = result.stdout;
+      return output !== null;
     });
-    return printed;
+    return output;
   }
 
-  /** @returns the number of a write that was acknowledged; null at the limit */
+  /** Writes until a write is acknowledged. @returns its number; null on timeout */
   async write(nodes?: readonly string[]): Promise<number | null> {
     let n = 0;
     return (await this.succeed('write', () => ({ n: (n = this.next()) }), nodes)) === null ? null : n;
   }
 
   /**
-   * The stored numbers of this series. Null if no node can list them.
-   * @throws LabError 'source/unreadable' for a line of another form
+   * Returns the stored numbers of this client's series. Null if no node can list them.
+   * @throws LabError 'source/unreadable' for a malformed line
    */
   async list(nodes?: readonly string[]): Promise<ReadonlySet<number> | null> {
-    const printed = await this.succeed('list', undefined, nodes);
-    return printed === null ? null : (readList(printed).get(this.drill) ?? new Set());
+    const output = await this.succeed('list', undefined, nodes);
+    return output === null ? null : (readList(output).get(this.drill) ?? new Set());
   }
 
-  /** Those of these nodes whose own copy has a write. */
+  /** Returns those of `nodes` whose own replica has write `n`. */
   async having(n: number, nodes: readonly string[]): Promise<readonly string[]> {
     const results = await Promise.all(nodes.map((node) => this.run('has', node, { n })));
-    return nodes.filter((_, at) => results[at]?.exitCode === 0);
+    return nodes.filter((_, index) => results[index]?.exitCode === 0);
   }
 
-  /** Waits until all copies that the verdict counts on have a write. @returns those that lack it at the limit */
+  /**
+   * Waits until all replicas that the headline counts on have write `n`.
+   * @returns the nodes that are still missing it on timeout
+   */
   async lacking(n: number): Promise<readonly string[]> {
-    const have: string[] = [];
-    const open = () => workingNodes(this.roles.database).filter((node) => !have.includes(node));
+    const confirmedNodes: string[] = [];
+    const listUnconfirmed = () => workingNodes(this.roles.database).filter((node) => !confirmedNodes.includes(node));
     await this.#retry(async () => {
-      have.push(...(await this.having(n, open())));
-      return open().length === 0;
+      confirmedNodes.push(...(await this.having(n, listUnconfirmed())));
+      return listUnconfirmed().length === 0;
     });
-    return open();
+    return listUnconfirmed();
   }
 
-  /** How many of {@link rows} are gone, which are then forgotten. Null if no node can list them. */
+  /** Counts how many of {@link rows} are lost, and removes those from the set. Null if no node can list them. */
   async lostRows(): Promise<number | null> {
-    const gone = await this.#missing([...this.rows]);
-    for (const n of gone ?? []) this.rows.delete(n);
-    return gone?.length ?? null;
+    const lostNumbers = await this.#findUnlisted([...this.rows]);
+    for (const n of lostNumbers ?? []) this.rows.delete(n);
+    return lostNumbers?.length ?? null;
   }
 
-  /** What is wrong with these acknowledged writes, in words. Null if a client finds them all. */
+  /**
+   * Describes how many of these acknowledged writes are lost, or that they cannot be listed. Null if a client finds
+   * them all.
+   */
   async whyNotListed(acknowledged: readonly number[], nodes?: readonly string[]): Promise<string | null> {
-    const gone = await this.#missing(acknowledged, nodes);
-    if (gone === null) return 'no node can list the writes';
-    return gone.length === 0 ? null : `it has lost ${gone.length} of ${acknowledged.length} acknowledged writes`;
+    const lostNumbers = await this.#findUnlisted(acknowledged, nodes);
+    if (lostNumbers === null) return 'no node can list the writes';
+    return lostNumbers.length === 0
+      ? null
+      : `it has lost ${lostNumbers.length} of ${acknowledged.length} acknowledged writes`;
   }
 
-  async #missing(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
+  async #findUnlisted(numbers: readonly number[], nodes?: readonly string[]): Promise<readonly number[] | null> {
     let lost: readonly number[] | null = null;
-    // A client may read from a copy that is still catching up.
+    // Retry, because a client may read from a replica that is still catching up.
     await this.#retry(async () => {
-      const found = await this.list(nodes);
-      lost = found === null ? null : numbers.filter((n) => !found.has(n));
+      const stored = await this.list(nodes);
+      lost = stored === null ? null : numbers.filter((n) => !stored.has(n));
       return lost === null || lost.length === 0;
     });
     return lost;
@@ -163,7 +180,7 @@ export class CanaryClient {
     return this.lab.until(this.timeout, async () => {
       if (Date.now() < nextAt) return false;
       const isDone = await attempt();
-      nextAt = Date.now() + retryPause;
+      nextAt = Date.now() + retryDelayMs;
       return isDone;
     });
   }

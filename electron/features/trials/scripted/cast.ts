@@ -4,7 +4,10 @@ import type { Who } from '../../../core/recipes/troubles/trouble.ts';
 import type { Roles } from './roles.ts';
 import type { Setting } from '../../../../shared/model/request.ts';
 
-/** The nodes of a trouble, by the roles that they had in the healthy lab. */
+/**
+ * Maps the roles in a trouble's definition (`leader`, `follower`, `other`, `all` and so on) to nodes. The roles are
+ * those that the nodes had in the healthy lab, so they do not shift while the trouble is staged.
+ */
 export class Cast {
   readonly #leader: string | undefined;
   readonly #followers: readonly string[];
@@ -13,12 +16,12 @@ export class Cast {
     private readonly view: LabView,
     { leader, followers }: Pick<Roles, 'leader' | 'followers'>,
   ) {
-    // Where no node leads, any one stands for the leader.
+    // In a leaderless database, an arbitrary node stands in for the leader.
     this.#leader = leader ?? followers.at(-1);
     this.#followers = followers.filter((node) => node !== this.#leader);
   }
 
-  /** @throws LabError 'input/invalid' if the lab has no such node */
+  /** Returns the nodes with a role. @throws LabError 'input/invalid' if the lab has no such node */
   nodes(who: Who): readonly string[] {
     const nodes = this.#find(who).flatMap((node) => node ?? []);
     if (nodes.length > 0) return nodes;
@@ -39,20 +42,20 @@ export class Cast {
     );
   }
 
-  /** Replaces values such as `$leader`. */
+  /** Replaces setting values such as `$leader` with the node's name or address. */
   withNames(settings: Readonly<Record<string, Setting>>): Readonly<Record<string, Setting>> {
     const names = new Map<Setting, string>(Object.entries(this.values).map(([key, value]) => [`$${key}`, value]));
     return Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, names.get(value) ?? value]));
   }
 
   #find(who: Who): readonly (string | undefined)[] {
-    const named = (wanted: (node: LabView['nodes'][number]) => boolean) =>
-      this.view.nodes.filter(wanted).map(({ name }) => name);
+    const listNames = (matches: (node: LabView['nodes'][number]) => boolean) =>
+      this.view.nodes.filter(matches).map(({ name }) => name);
     if (who === 'leader') return [this.#leader];
     if (who === 'follower') return [this.#followers[0]];
     if (who === 'other') return [this.#followers[1]];
     if (who === 'followers') return this.#followers;
-    if (who === 'all') return named(({ auxiliary }) => auxiliary === undefined);
-    return named(({ name, entry }) => (who === 'entry' ? entry === true : name === who));
+    if (who === 'all') return listNames(({ auxiliary }) => auxiliary === undefined);
+    return listNames(({ name, entry }) => (who === 'entry' ? entry === true : name === who));
   }
 }

@@ -5,18 +5,21 @@ import { Writes } from './writes.ts';
 
 const paceMs = 500;
 
-/** Writes until that works by the rule of all trials. @returns false at the limit */
+/**
+ * Writes until writes are acknowledged steadily, by the definition that all trials share (`writesWork`).
+ * @returns false on timeout
+ */
 export async function writesWorkAgain(client: CanaryClient): Promise<boolean> {
-  const since = Date.now();
+  const startedAt = Date.now();
   const writes = new Writes(client);
-  const work = () => {
+  const writeAndCheck = () => {
     writes.keepUp(paceMs);
-    return writesWork(writes.history, since, Date.now());
+    return writesWork(writes.history, startedAt, Date.now());
   };
-  return client.lab.until(client.timeout, work).finally(() => writes.stop());
+  return client.lab.until(client.timeout, writeAndCheck).finally(() => writes.stop());
 }
 
-async function whyNoWorkOnNodes(client: CanaryClient): Promise<string | null> {
+async function describeFailureOnAnyNode(client: CanaryClient): Promise<string | null> {
   for (const node of client.lab.members) {
     if ((await client.write([node])) === null) return `a client on ${node} cannot write`;
     if ((await client.succeed('works', undefined, [node])) === null) return `the work on ${node} does not get done`;
@@ -24,10 +27,13 @@ async function whyNoWorkOnNodes(client: CanaryClient): Promise<string | null> {
   return null;
 }
 
-/** Why a client on some member gets no work done, without a full stop. Null if all do. */
+/**
+ * Checks that a client on every member can write and run the recipe's `works` script, and that writes do not keep
+ * pausing. Returns the first failure without a full stop, or null.
+ */
 export async function whyNoWork(client: CanaryClient): Promise<string | null> {
   client.lastFailure = [];
-  const pauses = writesWorkAgain(client).then((work) => (work ? null : 'writes keep pausing'));
-  const failures = await allResults([whyNoWorkOnNodes(client), pauses]);
+  const pauseFailure = writesWorkAgain(client).then((areWorking) => (areWorking ? null : 'writes keep pausing'));
+  const failures = await allResults([describeFailureOnAnyNode(client), pauseFailure]);
   return failures.find((failure) => failure !== null) ?? null;
 }

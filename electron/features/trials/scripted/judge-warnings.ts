@@ -4,58 +4,66 @@ import { matches } from '../../../../shared/text/matches.ts';
 import { listed } from '../../../../shared/text/sentences.ts';
 import type { Says } from '../../../core/recipes/troubles/trouble.ts';
 
-const wordsIn = (text: string): readonly string[] => text.split(/[^\w.-]+|\.(?!\d)/);
+const splitWords = (text: string): readonly string[] => text.split(/[^\w.-]+|\.(?!\d)/);
 
-const names = ({ node, message }: Warning, name: string): boolean => node === name || wordsIn(message).includes(name);
+const mentionsNode = ({ node, message }: Warning, name: string): boolean =>
+  node === name || splitWords(message).includes(name);
 
-/** What a true warning says, e.g. `a warning about node-2 with "disk full"`. @param about the nodes of `says.about` */
-export function saysWords({ code, texts = [], quote }: Says, about: readonly string[]): string {
+/**
+ * Describes the warning that a trouble expects (its `says`), e.g. `a warning about node-2 with "disk full"`.
+ * @param affectedNodes the nodes of `says.about`
+ */
+export function saysWords({ code, texts = [], quote }: Says, affectedNodes: readonly string[]): string {
   return [
     `a warning${code === undefined ? '' : ` ${code}`}`,
-    ...(about.length === 0 ? [] : [`about ${listed(about)}`]),
+    ...(affectedNodes.length === 0 ? [] : [`about ${listed(affectedNodes)}`]),
     ...(texts.length === 0 ? [] : [`with ${listed(texts.map((text) => `"${text}"`))}`]),
     ...(quote === undefined ? [] : [`that quotes "${quote}"`]),
   ].join(' ');
 }
 
-/** The warnings of that kind which name one of these nodes. Without nodes, all of that kind. */
+/**
+ * Returns the lab's warnings that match a trouble's expectation, and mention one of the nodes. Without nodes, all that
+ * match.
+ */
 export function warningsSaying(
   { warnings }: LabView,
   { code, texts = [], quote }: Says,
-  about: readonly string[],
+  affectedNodes: readonly string[],
 ): readonly Warning[] {
   return warnings.filter(
     (one) =>
-      (about.length === 0 || about.some((node) => names(one, node))) &&
+      (affectedNodes.length === 0 || affectedNodes.some((node) => mentionsNode(one, node))) &&
       one.code === (code ?? one.code) &&
       texts.every((text) => matches(`${one.message}\n${one.fix ?? ''}`, text)) &&
       (quote === undefined || matches(one.quote?.text ?? '', quote)),
   );
 }
 
-/** Whether the lab has such a warning, about each of these nodes. */
-export function isSaid(view: LabView, says: Says, about: readonly string[]): boolean {
-  const fitting = warningsSaying(view, says, about);
-  return fitting.length > 0 && about.every((node) => fitting.some((one) => names(one, node)));
+/** Whether the lab has the warning that a trouble expects, about each of the nodes. */
+export function isSaid(view: LabView, says: Says, affectedNodes: readonly string[]): boolean {
+  const matching = warningsSaying(view, says, affectedNodes);
+  return matching.length > 0 && affectedNodes.every((node) => matching.some((one) => mentionsNode(one, node)));
 }
 
 /**
- * A sentence about a warning whose line only has the addresses of nodes that it is not about. Null if there is none.
+ * Finds a warning that quotes a misleading log line: one that only contains addresses of nodes that the warning is not
+ * about. Returns a sentence about it, or null.
  */
 export function wrongQuote({ warnings, nodes }: LabView): string | null {
   for (const warning of warnings) {
     const { quote } = warning;
-    const words = wordsIn(quote?.text ?? '');
-    const quoted = nodes.filter(({ addresses }) => addresses.some(({ address }) => words.includes(address)));
-    const others = nodes.filter(({ name }) => name !== quote?.node && names(warning, name));
-    const isAboutOthers = quoted.every(({ name }) => name !== quote?.node && !names(warning, name));
-    if (quoted.length > 0 && others.length > 0 && isAboutOthers)
-      return `"${warning.message}" quotes a line about ${listed(quoted.map(({ name }) => name))}`;
+    const words = splitWords(quote?.text ?? '');
+    const quotedNodes = nodes.filter(({ addresses }) => addresses.some(({ address }) => words.includes(address)));
+    const mentionedNodes = nodes.filter(({ name }) => name !== quote?.node && mentionsNode(warning, name));
+    const quotesUnrelatedNodes = quotedNodes.every(({ name }) => name !== quote?.node && !mentionsNode(warning, name));
+    if (quotedNodes.length > 0 && mentionedNodes.length > 0 && quotesUnrelatedNodes)
+      return `"${warning.message}" quotes a line about ${listed(quotedNodes.map(({ name }) => name))}`;
   }
   return null;
 }
 
-/** The warnings of a lab, for the details of a check. */
+/** Formats the warnings of a lab as lines, for the details of a check. */
 export const warningLines = ({ warnings }: LabView): readonly string[] =>
   warnings.length === 0
     ? ['It has no warning.']

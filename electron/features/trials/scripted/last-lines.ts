@@ -1,12 +1,12 @@
 import { printable } from '../../../../shared/text/printable.ts';
 
-const shown = { lines: 6, characters: 300 } as const;
+const outputLimits = { lines: 6, characters: 300 } as const;
 
-/** The last lines of what a script has printed, safe for a terminal. */
+/** Returns the last few non-empty lines of a script's output, shortened and safe to print in a terminal. */
 export function lastLines(output: string): readonly string[] {
   return printable(output)
     .split('\n')
     .filter((line) => line.trim() !== '')
-    .slice(-shown.lines)
-    .map((line) => (line.length > shown.characters ? `${line.slice(0, shown.characters)}…` : line));
+    .slice(-outputLimits.lines)
+    .map((line) => (line.length > outputLimits.characters ? `${line.slice(0, outputLimits.characters)}…` : line));
 }

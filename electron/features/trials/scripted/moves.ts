@@ -8,63 +8,67 @@ import type { User } from './user.ts';
 import { matches } from '../../../../shared/text/matches.ts';
 import { whyNot } from '../changes.ts';
 
-/** Milliseconds for the script of a move. Some wait for a cluster manager. */
-const scriptTimeout = 180_000;
+/** The timeout for the script of a fault step. Some wait for a cluster manager. */
+const scriptTimeoutMs = 180_000;
 
-/** Makes moves in a lab. What one saves, the later ones get. */
+/**
+ * Executes the fault steps with which a trouble is staged or repaired: scripts, node actions, recipe actions, remedies
+ * and link faults. Output that a script step saves becomes a variable of the later ones.
+ */
 export class Moves {
-  readonly #saved: Record<string, string> = {};
+  readonly #savedOutputs: Record<string, string> = {};
 
   constructor(
     private readonly user: User,
     private readonly cast: Cast,
-    private readonly note: (words: string) => void,
+    private readonly note: (text: string) => void,
   ) {}
 
   /**
-   * @returns false if a script says that it cannot stage its trouble here
-   * @throws LabError of the first move that fails
+   * Executes fault steps in order. A step with `refused` has to fail with that message.
+   * @returns false if a script reports that it cannot stage its trouble in this lab
+   * @throws LabError of the first step that fails
    */
-  async make(moves: readonly Move[]): Promise<boolean> {
-    for (const move of moves) {
-      const nodes = this.cast.nodes(move.on);
-      if ('run' in move) {
-        if (!(await this.#run(move, nodes))) return false;
-      } else if (move.refused === undefined) await this.#change(move, nodes);
-      else requireText('The refusal', await whyNot(this.#change(move, nodes)), move.refused);
+  async make(faultSteps: readonly Move[]): Promise<boolean> {
+    for (const step of faultSteps) {
+      const nodes = this.cast.nodes(step.on);
+      if ('run' in step) {
+        if (!(await this.#runScriptStep(step, nodes))) return false;
+      } else if (step.refused === undefined) await this.#runBuiltInStep(step, nodes);
+      else requireText('The refusal', await whyNot(this.#runBuiltInStep(step, nodes)), step.refused);
     }
     return true;
   }
 
-  async #change(move: Exclude<Move, { run: string }>, nodes: readonly string[]): Promise<void> {
+  async #runBuiltInStep(step: Exclude<Move, { run: string }>, nodes: readonly string[]): Promise<void> {
     const { user, cast, note } = this;
     const { lab } = user;
-    if ('act' in move) {
-      note(`${move.act} ${listed(nodes)}`);
-      await lab.act(move.act, nodes);
-    } else if ('do' in move) {
-      note(`do ${move.do}`);
-      const isOnNode = user.recipe.actions.some(({ id, on }) => id === move.do && on === 'node');
-      const settings = cast.withNames(move.with ?? {});
+    if ('act' in step) {
+      note(`${step.act} ${listed(nodes)}`);
+      await lab.act(step.act, nodes);
+    } else if ('do' in step) {
+      note(`do ${step.do}`);
+      const isOnNode = user.recipe.actions.some(({ id, on }) => id === step.do && on === 'node');
+      const settings = cast.withNames(step.with ?? {});
       for (const node of isOnNode ? nodes : [undefined])
-        await user.follow({ do: 'action', action: move.do, settings, ...(node === undefined ? {} : { node }) });
-      if (move.reports !== undefined) requireText(`The report of ${move.do}`, lab.lastNotes.join(' '), move.reports);
-    } else if ('remedy' in move) {
-      note(move.remedy);
-      if (move.remedy !== 'remove-member') await user.follow({ do: move.remedy });
-      else for (const node of nodes) await user.follow({ do: move.remedy, node, ...(move.force && { force: true }) });
-    } else if ('partition' in move) {
-      note(`cutting the links to a ${move.partition}`);
-      await lab.setLinks({ partition: { shape: move.partition } });
-    } else if ('linkTo' in move) {
+        await user.follow({ do: 'action', action: step.do, settings, ...(node === undefined ? {} : { node }) });
+      if (step.reports !== undefined) requireText(`The report of ${step.do}`, lab.lastNotes.join(' '), step.reports);
+    } else if ('remedy' in step) {
+      note(step.remedy);
+      if (step.remedy !== 'remove-member') await user.follow({ do: step.remedy });
+      else for (const node of nodes) await user.follow({ do: step.remedy, node, ...(step.force && { force: true }) });
+    } else if ('partition' in step) {
+      note(`cutting the links to a ${step.partition}`);
+      await lab.setLinks({ partition: { shape: step.partition } });
+    } else if ('linkTo' in step) {
       note(`making the links of ${listed(nodes)} bad`);
-      const peers = cast.nodes(move.linkTo);
-      const leads = (from: string, to: string) => from !== to && nodes.includes(from) && peers.includes(to);
-      const ends = [...new Set([...nodes, ...peers])];
-      const links = ends.flatMap((from) =>
-        ends
-          .filter((to) => leads(from, to) || (move.oneWay !== true && leads(to, from)))
-          .map((to) => ({ ...move.fault, from, to })),
+      const peers = cast.nodes(step.linkTo);
+      const isFaultyDirection = (from: string, to: string) => from !== to && nodes.includes(from) && peers.includes(to);
+      const endpoints = [...new Set([...nodes, ...peers])];
+      const links = endpoints.flatMap((from) =>
+        endpoints
+          .filter((to) => isFaultyDirection(from, to) || (step.oneWay !== true && isFaultyDirection(to, from)))
+          .map((to) => ({ ...step.fault, from, to })),
       );
       await lab.setLinks({ links });
     } else {
@@ -73,16 +77,16 @@ export class Moves {
     }
   }
 
-  async #run({ run: text, user = null, save }: Extract<Move, { run: string }>, nodes: readonly string[]) {
+  async #runScriptStep({ run: text, user = null, save }: Extract<Move, { run: string }>, nodes: readonly string[]) {
     const { lab } = this.user;
     this.note(`run on ${listed(nodes)}`);
-    const script = { text, user, kind: 'step', values: { ...this.cast.values, ...this.#saved } } as const;
+    const script = { text, user, kind: 'step', values: { ...this.cast.values, ...this.#savedOutputs } } as const;
     let isPossible = true;
     const runOn = async (node: string) => {
-      const result = await lab.run(node, script, scriptTimeout);
+      const result = await lab.run(node, script, scriptTimeoutMs);
       if (result.exitCode === cannotStage) isPossible = false;
       else if (save === undefined) requireSuccess(result, node, 'The script of the trouble');
-      else this.#saved[save] = requireSuccess(result, node, 'The script of the trouble').trim();
+      else this.#savedOutputs[save] = requireSuccess(result, node, 'The script of the trouble').trim();
     };
     if (save !== undefined && nodes.length > 1)
       throw new LabError('input/invalid', `"${save}" cannot be the output of several nodes.`);

@@ -8,16 +8,22 @@ import { mainDatabase } from '../../../core/recipe-folders/format/recipe-file.ts
 import type { Tested } from './tested.ts';
 import { workingNodes } from '../../../../shared/verdict/working.ts';
 
-/** Who does what in a lab at one moment, according to its status lines. */
+/**
+ * The leader and the followers of a lab at one moment, according to its view. A recipe test uses it to choose nodes by
+ * role.
+ */
 export class Roles {
-  /** The database that the canary writes to. */
+  /** The database that the test client writes to. */
   readonly database: DatabaseView;
-  /** Null also if the database is leaderless. */
+  /** The leader. Null if there is none, or the database is leaderless. */
   readonly leader: string | null;
-  /** The followers, first those that can succeed the leader. Then the other nodes on which anything works. */
+  /**
+   * The followers, beginning with those that can succeed the leader, and then the other nodes on which any database
+   * works.
+   */
   readonly followers: readonly string[];
   readonly #successors: readonly string[];
-  readonly #working: readonly (readonly string[])[];
+  readonly #workingNodesByDatabase: readonly (readonly string[])[];
 
   constructor(
     recipe: Tested,
@@ -29,29 +35,33 @@ export class Roles {
     this.database = database;
     this.leader = leaderless ? null : tallyOf(database).leader;
     this.#successors = hasVotes(database) ? workingNodes(database) : followers(database);
-    this.#working = view.databases.map(workingNodes);
+    this.#workingNodesByDatabase = view.databases.map(workingNodes);
     const others = view.nodes
       .filter(({ state, cut }) => state === 'running' && !cut)
       .map(({ name }) => name)
-      .filter((name) => name !== this.leader && this.#working.some((nodes) => nodes.includes(name)));
+      .filter((name) => name !== this.leader && this.#workingNodesByDatabase.some((nodes) => nodes.includes(name)));
     this.followers = [...new Set([...followersIn(view, database), ...others])];
   }
 
-  /** The same text for lists of nodes that only differ in their names. */
+  /** Returns a key that is equal for lists of nodes with the same roles, whatever their names. */
   keyOf(nodes: readonly string[]): string {
-    const roleOf = (node: string) =>
-      [node === this.leader, this.#successors.includes(node), ...this.#working.map((some) => some.includes(node))]
+    const encodeRole = (node: string) =>
+      [
+        node === this.leader,
+        this.#successors.includes(node),
+        ...this.#workingNodesByDatabase.map((workingSet) => workingSet.includes(node)),
+      ]
         .map(Number)
         .join('');
-    return nodes.map(roleOf).toSorted().join();
+    return nodes.map(encodeRole).toSorted().join();
   }
 
-  /** E.g. `node-1 (primary)`. */
+  /** Returns a node's name, with its role if it leads, e.g. `node-1 (primary)`. */
   named(node: string): string {
     return node === this.leader ? `${node} (${this.database.traits.words.leader})` : node;
   }
 
-  /** The leader, or a follower. @throws LabError 'input/invalid' if there is none, or several lead */
+  /** Returns the leader, or one follower. @throws LabError 'input/invalid' if there is none, or several lead */
   pick(role: 'leader' | 'follower'): string {
     return resolveNode(this.view, role, { database: this.database.id }).node;
   }

@@ -4,8 +4,8 @@ import type { CanaryClient } from './canary-client.ts';
 import { runTrial, type TrialSteps, type TrialSubject } from '../run-trial.ts';
 
 /**
- * A trial in a lab that exists for it. After a failure or a cancel, that lab is destroyed or examined, so nothing is
- * undone.
+ * The phases of a trial in a lab that only exists for testing. After a failure or a cancellation, that lab is destroyed
+ * or kept for examination, so nothing is undone.
  */
 export interface ScriptedPlan<T> {
   schedule(): Promise<T>;
@@ -14,18 +14,18 @@ export interface ScriptedPlan<T> {
   check?(result: T): Promise<void>;
 }
 
-/** Such a trial is no run of its lab, because Quorate gives no advice during a run. */
-const withoutRun: TrialSteps = { toItsEnd: (work) => work(), work: (_id, _title, run) => run(toTheEnd) };
+/** Executes steps directly instead of in a run of the lab, because a lab offers no remedies during a run. */
+const directSteps: TrialSteps = { toItsEnd: (work) => work(), work: (_id, _title, run) => run(toTheEnd) };
 
 /**
- * Runs a trial whose client is the recipe's scripts. Rows that it cannot remove are no failure, since each client has
- * its own series.
+ * Runs a trial whose test client consists of the recipe's scripts, and returns the result of its schedule. Rows that
+ * cannot be removed are no failure, since each client has its own series.
  * @throws LabError of the plan
  */
 export async function runScripted<T>(client: CanaryClient, plan: ScriptedPlan<T>): Promise<T> {
   const subject: TrialSubject = {
     left: [],
-    // Each of its writers has ended with the wait that it served.
+    // There is nothing to stop: each write loop has ended together with the wait that started it.
     stopClients: () => Promise.resolve(true),
     removeRows: async () => {
       const { exitCode } = await client.run('remove', client.lab.members[0] ?? '');
@@ -33,13 +33,13 @@ export async function runScripted<T>(client: CanaryClient, plan: ScriptedPlan<T>
     },
   };
   let result!: T;
-  let works = false;
-  await runTrial(withoutRun, subject, {
+  let isRecovered = false;
+  await runTrial(directSteps, subject, {
     schedule: async () => void (result = await plan.schedule()),
     undo: async (attempt, isComplete) =>
-      isComplete && attempt('The faults were not ended', async () => (works = await plan.undo(result))),
-    check: async () => (works ? plan.check?.(result) : undefined),
-    hasRows: () => works,
+      isComplete && attempt('The faults were not ended', async () => (isRecovered = await plan.undo(result))),
+    check: async () => (isRecovered ? plan.check?.(result) : undefined),
+    hasRows: () => isRecovered,
   });
   const failure = subject.left.find(({ isRows }) => isRows !== true);
   if (failure !== undefined) throw fromWireError(failure.error);

@@ -4,19 +4,19 @@ import type { ScriptCall } from './backend.ts';
 import type { TestedLab } from './tested-lab.ts';
 import type { ExecResult } from '../../../engines/node-access.ts';
 
-/** Milliseconds for a script that causes or ends a fault. */
-const faultTimeout = 60_000;
+/** The timeout for a script that injects or ends a fault. */
+const faultScriptTimeoutMs = 60_000;
 
 /**
- * Runs a script that has to succeed.
- * @param title for the error
+ * Runs a script in a node of a recipe test, and returns its stdout.
+ * @param title names the script in the error
  * @throws LabError 'command/failed' | 'command/timeout'
  */
 export async function mustRun(lab: TestedLab, node: string, title: string, script: ScriptCall): Promise<string> {
-  return requireSuccess(await lab.run(node, script, faultTimeout), node, title);
+  return requireSuccess(await lab.run(node, script, faultScriptTimeoutMs), node, title);
 }
 
-/** What a script has printed. @throws LabError as {@link mustRun} */
+/** Returns the stdout of a script that succeeded. @throws LabError as {@link runScriptOrThrow} */
 export function requireSuccess(
   { exitCode, stdout, stderr, timedOut }: ExecResult,
   node: string,
@@ -28,15 +28,15 @@ export function requireSuccess(
   throw new LabError('command/failed', `${title} ended with exit code ${exitCode} on ${node}.`, { detail });
 }
 
-const stopActive = `for service in $services; do
+const stopActiveScript = `for service in $services; do
   if systemctl is-active "$service" >/dev/null; then systemctl stop "$service" >&2; echo "$service"; fi
 done`;
 
-const start = 'for service in $services; do systemctl start "$service"; done';
+const startScript = 'for service in $services; do systemctl start "$service"; done';
 
 /**
- * Stops those of these services that run, the last one first, since it may need the earlier ones. The lab's `repair`
- * starts them again.
+ * Stops those of the services that are running on the nodes, in reverse order, since later ones may depend on earlier
+ * ones. The lab's `repair` starts them again.
  */
 export function stopServices(lab: TestedLab, nodes: readonly string[], services: readonly string[]): Promise<void> {
   const script = (text: string, names: readonly string[]): ScriptCall => ({
@@ -47,11 +47,11 @@ export function stopServices(lab: TestedLab, nodes: readonly string[], services:
   });
   const stopped = new Map<string, readonly string[]>();
   const stopOn = async (node: string) => {
-    const printed = await mustRun(lab, node, 'systemctl stop', script(stopActive, services));
-    stopped.set(node, printed.trim().split('\n'));
+    const output = await mustRun(lab, node, 'systemctl stop', script(stopActiveScript, services));
+    stopped.set(node, output.trim().split('\n'));
   };
   const startOn = async (node: string) => {
-    await mustRun(lab, node, 'systemctl start', script(start, stopped.get(node) ?? []));
+    await mustRun(lab, node, 'systemctl start', script(startScript, stopped.get(node) ?? []));
   };
   return lab.change(
     () => allEnded(nodes.map(stopOn)),

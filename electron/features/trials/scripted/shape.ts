@@ -1,19 +1,19 @@
 import type { Setting } from '../../../../shared/model/request.ts';
 import type { Tested } from './tested.ts';
 
-/** The size and settings of a lab. Cases with the same shape share one. */
+/** The node count and settings of a lab in a recipe test. Cases with the same shape can share a lab. */
 export interface Shape {
   readonly nodes: number;
-  /** Only those that differ from the defaults. */
+  /** Only the settings that differ from the defaults. */
   readonly settings: Readonly<Record<string, Setting>>;
 }
 
-/** The lab of a recipe with these changes. */
-export function shapeOf(recipe: Tested, nodes: number | null = null, set: Shape['settings'] = {}): Shape {
-  const all = { ...recipe.usualSettings, ...set };
-  const changed = recipe.settings.flatMap(({ key, default: usual }) => {
-    const value = Object.hasOwn(all, key) ? all[key] : undefined;
-    return value === undefined || value === usual ? [] : [[key, value] as const];
+/** Returns the shape of a recipe's default test lab, optionally with another node count and other settings. */
+export function shapeOf(recipe: Tested, nodes: number | null = null, overrides: Shape['settings'] = {}): Shape {
+  const merged = { ...recipe.usualSettings, ...overrides };
+  const changed = recipe.settings.flatMap(({ key, default: defaultValue }) => {
+    const value = Object.hasOwn(merged, key) ? merged[key] : undefined;
+    return value === undefined || value === defaultValue ? [] : [[key, value] as const];
   });
   return { nodes: nodes ?? recipe.nodes.default, settings: Object.fromEntries(changed) };
 }

@@ -10,43 +10,46 @@ import { headlineOf } from '../checks/prediction.ts';
 import { finished, type Backend, type ScriptCall } from './backend.ts';
 import { Faults, type Breakable, type FaultNotes } from '../faults/faults.ts';
 
-/** Milliseconds for which a verdict must stay the same to count as a claim. */
-const steadyTime = 3000;
+/** How long a headline must stay the same to count as a claim. */
+const stableHeadlineMs = 3000;
 
-/** Milliseconds between two looks at a condition that depends on the time. */
-const interval = 200;
+/** The interval for polling a condition that depends on the time. */
+const pollIntervalMs = 200;
 
-/** A lab of a test: its latest view, and the faults that are still to be ended. */
+/**
+ * A recipe test's handle on a live lab. It tracks the latest view and whether the headline is stable, runs scripts and
+ * faults, and remembers the faults that are still to be ended.
+ */
 export class TestedLab {
-  /** What the steps of the last run have reported. */
+  /** The notes that the steps of the last run reported. */
   lastNotes: readonly string[] = [];
-  readonly #changes = new Changes(interval);
+  readonly #changes = new Changes(pollIntervalMs);
   #faults: Faults;
   readonly #unwatch: () => void;
   #view: LabView;
   #verdict: Verdict;
   #changedAt: Millis = Date.now();
 
-  /** @param factor how many times as long as usual everything may take on its engine */
+  /** @param factor the timeout factor of the lab's engine */
   private constructor(
     private readonly backend: Backend,
-    first: LabView,
+    initialView: LabView,
     readonly factor: number,
     readonly signal: AbortSignal,
   ) {
-    this.#view = first;
-    this.#faults = faultsThrough(backend, first.name);
-    this.#verdict = headlineOf(first);
-    const gone = new LabError('internal', `${first.name} was destroyed during the test.`);
+    this.#view = initialView;
+    this.#faults = createRpcFaults(backend, initialView.name);
+    this.#verdict = headlineOf(initialView);
+    const destroyedError = new LabError('internal', `${initialView.name} was destroyed during the test.`);
     this.#unwatch = backend.client.subscribe(
       'lab',
-      { lab: first.name, usage: false },
-      (view) => this.#see(view),
-      (error) => this.#changes.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : gone),
+      { lab: initialView.name, usage: false },
+      (view) => this.#onView(view),
+      (error) => this.#changes.end(error?.code.startsWith('engine/') === true ? fromWireError(error) : destroyedError),
     );
   }
 
-  /** Begins to watch a lab that exists. */
+  /** Starts watching an existing lab. */
   static async open(backend: Backend, lab: string, signal: AbortSignal): Promise<TestedLab> {
     const { nodes } = await backend.engine.list(lab);
     const view = await backend.client.call('lab.inspect', { lab, usage: false });
@@ -65,56 +68,55 @@ export class TestedLab {
     return this.#verdict;
   }
 
-  /** Whether the verdict has stayed the same for a while, and nothing was done to the lab meanwhile. */
+  /** Whether the headline has stayed the same for a while, and nothing was done to the lab meanwhile. */
   get isSteady(): boolean {
-    return Date.now() - this.#changedAt >= steadyTime;
+    return Date.now() - this.#changedAt >= stableHeadlineMs;
   }
 
-  /** When the verdict last changed, or something was last done to the lab. */
+  /** When the headline last changed, or something was last done to the lab. */
   get changedAt(): Millis {
     return this.#changedAt;
   }
 
-  /** The nodes that run and are connected. */
+  /** The nodes that are running and connected. */
   get usable(): readonly string[] {
     return this.#view.nodes.filter(({ state, cut }) => state === 'running' && !cut).map(({ name }) => name);
   }
 
   /**
-   * Those of {@link usable} that have a client of this cluster. A load balancer has none, and a foreign server is that
-   * of another one.
+   * The {@link usable} nodes on which a client of this cluster can run. That excludes auxiliary nodes such as a load
+   * balancer, and nodes whose server belongs to another cluster.
    */
   get members(): readonly string[] {
     const { nodes, databases } = this.#view;
-    const others = [
+    const nonMembers = [
       ...nodes.filter(({ auxiliary }) => auxiliary !== undefined).map(({ name }) => name),
       ...databases.flatMap(({ replicas }) => replicas.filter(({ foreign }) => foreign).map(({ node }) => node)),
     ];
-    return this.usable.filter((node) => !others.includes(node));
+    return this.usable.filter((node) => !nonMembers.includes(node));
   }
 
   get client(): Backend['client'] {
     return this.backend.client;
   }
 
-  /** Whether {@link repair} has anything to do. */
+  /** Whether there are faults for {@link repair} to end. */
   get isBroken(): boolean {
     return this.#faults.areNoted;
   }
 
   /**
-   * Checks a condition after each change of the lab.
-   * @param limit in ms
-   * @returns false at the limit
+   * Waits for a condition, checking it after each change of the lab and at an interval.
+   * @returns false on timeout
    * @throws LabError 'cancelled'
    */
-  until(limit: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
-    return this.#changes.within(this, limit, isMet);
+  until(timeoutMs: number, isMet: () => boolean | Promise<boolean>): Promise<boolean> {
+    return this.#changes.within(this, timeoutMs, isMet);
   }
 
-  /** @param timeout in ms, before {@link factor} */
-  run(node: string, script: ScriptCall, timeout: number, signal = this.signal): Promise<ExecResult> {
-    return this.backend.runScript(this.#view, node, script, { timeout: timeout * this.factor, signal });
+  /** Runs a script in a node. @param timeoutMs is multiplied by {@link factor} */
+  run(node: string, script: ScriptCall, timeoutMs: number, signal = this.signal): Promise<ExecResult> {
+    return this.backend.runScript(this.#view, node, script, { timeout: timeoutMs * this.factor, signal });
   }
 
   /** Kills, pauses, disconnects or restarts nodes at the same time. */
@@ -122,19 +124,22 @@ export class TestedLab {
     return this.change(() => this.#faults.onNodes(nodes, action));
   }
 
-  /** Sets faults of links, which {@link repair} heals. */
+  /** Injects link faults or a partition, which {@link repair} heals. */
   setLinks(faults: { links: LinkInput[] } | { partition: Partition }): Promise<void> {
     return this.change(async () => {
       const { client, name: lab } = this;
       await ('links' in faults
         ? client.call('links.set', { lab, ...faults })
         : client.call('links.partition', { lab, ...faults }));
-      // Afterwards, since an engine without faults of links cannot heal them either.
+      // Record the fault only after it succeeded, since an engine without link faults cannot heal them either.
       await this.#faults.aimAtLinks([]);
     });
   }
 
-  /** Does something after which the verdict has to become steady again. @param repair ends what it did */
+  /**
+   * Makes a change to the lab, after which the headline has to become stable again.
+   * @param repair undoes the change, and is run by {@link repair}
+   */
   async change(work: () => Promise<unknown>, repair?: () => Promise<void>): Promise<void> {
     await work();
     if (repair !== undefined) this.#faults.undoneBy(repair);
@@ -148,9 +153,9 @@ export class TestedLab {
     if (faults.areNoted) await this.change(() => faults.end());
   }
 
-  /** For faults that need no end, because their node is removed. */
+  /** Forgets the faults without ending them, e.g. because their node is being removed. */
   forgetFaults(): void {
-    this.#faults = faultsThrough(this.backend, this.name);
+    this.#faults = createRpcFaults(this.backend, this.name);
   }
 
   /** Starts a run, and waits for its end. @throws LabError of the run */
@@ -177,18 +182,21 @@ export class TestedLab {
     this.#unwatch();
   }
 
-  #see(view: LabView): void {
-    const keyOf = ({ text, expendable, healthy }: Verdict) => JSON.stringify([text, expendable, healthy]);
+  #onView(view: LabView): void {
+    const getHeadlineKey = ({ text, expendable, healthy }: Verdict) => JSON.stringify([text, expendable, healthy]);
     const verdict = headlineOf(view);
-    if (keyOf(verdict) !== keyOf(this.#verdict)) this.#changedAt = Date.now();
+    if (getHeadlineKey(verdict) !== getHeadlineKey(this.#verdict)) this.#changedAt = Date.now();
     this.#view = view;
     this.#verdict = verdict;
     this.#changes.notify();
   }
 }
 
-/** Faults by the calls that a user makes. Their notes need no file, since `finish` removes the whole lab of a test. */
-function faultsThrough({ client, engine }: Backend, lab: string): Faults {
+/**
+ * Creates a fault injector that uses the same RPC calls as a user. Its record stays in memory, since `quorate finish`
+ * removes the whole lab of an interrupted test.
+ */
+function createRpcFaults({ client, engine }: Backend, lab: string): Faults {
   const notes = {
     record: { broken: [], links: null } as FaultNotes['record'],
     note: (change: Partial<FaultNotes['record']>) =>
@@ -197,11 +205,11 @@ function faultsThrough({ client, engine }: Backend, lab: string): Faults {
   const breakable: Breakable = {
     putLinks: async () => void (await client.call('links.heal', { lab, force: true })),
     node: async (node) => {
-      const found = (await engine.list(lab)).nodes.find((one) => one.node === node);
-      if (found === undefined) return null;
+      const container = (await engine.list(lab)).nodes.find((one) => one.node === node);
+      if (container === undefined) return null;
       const act = async (action: NodeAction) =>
         void (await client.call('node.act', { lab, node, action, force: true }));
-      return { state: found.state, cut: found.attached.length === 0, act };
+      return { state: container.state, cut: container.attached.length === 0, act };
     },
   };
   return new Faults(breakable, notes);

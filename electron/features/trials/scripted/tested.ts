@@ -4,17 +4,20 @@ import { nodeLimits, type LabRequest } from '../../../../shared/model/request.ts
 import type { FileDatabase, RecipeFile } from '../../../core/recipe-folders/format/recipe-file.ts';
 import type { ClientScripts, RecipeTroubles } from '../../../core/recipes/troubles/trouble.ts';
 
-/** What a test knows of any recipe. The file of a folder is one. */
+/**
+ * What a recipe test needs to know about a recipe, whether built in or a folder. A folder's `RecipeFile` satisfies it
+ * as it is.
+ */
 export interface Tested extends Pick<RecipeFile, 'name' | 'nodes' | 'settings'> {
-  /** Only those of a folder have a `status`. */
+  /** The recipe's databases. Only those of a recipe folder have a `status` script. */
   readonly databases: readonly (Pick<FileDatabase, 'id' | 'kind' | 'leaderless' | 'words'> &
     Partial<Pick<FileDatabase, 'status' | 'user'>>)[];
   readonly canary: ClientScripts | null;
-  /** What all its labs have instead of the defaults. */
+  /** The settings that all test labs of the recipe use instead of the defaults. */
   readonly usualSettings?: LabRequest['settings'];
 }
 
-/** A recipe that is not a folder. */
+/** Describes a built-in recipe for a recipe test. */
 export const testedOf = (info: RecipeInfo, { client, settings = {} }: RecipeTroubles): Tested => ({
   name: info.kind,
   nodes: { default: info.defaultNodes, min: nodeLimits.min, max: info.maxNodes ?? nodeLimits.usual },

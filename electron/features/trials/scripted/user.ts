@@ -9,13 +9,18 @@ import type { TestedLab } from './tested-lab.ts';
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { headlineOf } from '../checks/prediction.ts';
 
-/** The repairs beside the headline, the best first. A green lab only has those of its warnings. */
+/**
+ * Returns the remedies that the app offers beside the headline, best first. A green lab only has those of its warnings.
+ */
 export function offeredRepairs(view: LabView, recipe: RecipeInfo): readonly Remedy[] {
   const verdict = headlineOf(view);
   return verdict.mark === 'ok' ? repairsOf(view, recipe.actions) : stripRepairs(view, verdict, recipe);
 }
 
-/** Does with a lab what its buttons do. */
+/**
+ * Plays the user in a recipe test: it applies the remedies that a lab offers, through the same calls as the app's
+ * buttons.
+ */
 export class User {
   /** Whether anything was done with `force`. */
   hasForced = false;
@@ -26,7 +31,10 @@ export class User {
     private readonly mayForce: boolean,
   ) {}
 
-  /** @param mayForce accepts a loss that the guard names */
+  /**
+   * Creates a user for a lab.
+   * @param mayForce whether the user retries with `force` when the guard refuses because data would be lost
+   */
   static async of(lab: TestedLab, mayForce = false): Promise<User> {
     const { card, problem } = await lab.client.call('lab.recipe', { lab: lab.name });
     if (card === null) throw new LabError('internal', problem ?? `${lab.name} has no recipe.`);
@@ -37,53 +45,55 @@ export class User {
     return offeredRepairs(this.lab.view, this.recipe);
   }
 
-  /** @throws LabError of the command */
+  /** Applies a remedy. @throws LabError of the command */
   async follow(remedy: Remedy): Promise<void> {
     this.hasForced ||= takesOut(remedy) && remedy.force === true;
     try {
-      await this.#do(remedy, false);
+      await this.#apply(remedy, false);
     } catch (error) {
       if (!this.mayForce || !(error instanceof LabError) || error.reason !== 'loses-data') throw error;
       this.hasForced = true;
-      await this.#do(remedy, true);
+      await this.#apply(remedy, true);
     }
   }
 
-  #do(remedy: Remedy, force: boolean): Promise<unknown> {
-    const tested = this.lab;
-    const { client, name: lab } = tested;
+  #apply(remedy: Remedy, force: boolean): Promise<unknown> {
+    const testedLab = this.lab;
+    const { client, name: lab } = testedLab;
     switch (remedy.do) {
       case 'start':
       case 'resume':
       case 'reconnect':
       case 'restart':
       case 'kill':
-        return tested.change(() =>
+        return testedLab.change(() =>
           allEnded(remedy.nodes.map((node) => client.call('node.act', { lab, node, action: remedy.do, force }))),
         );
       case 'action': {
         const { action, node } = remedy;
         const settings = { ...remedy.settings, ...(force ? { force } : {}) };
-        const asked = { lab, action, settings, ...(node === undefined ? {} : { node }) };
-        return tested.perform(() => client.call('lab.action', asked));
+        const input = { lab, action, settings, ...(node === undefined ? {} : { node }) };
+        return testedLab.perform(() => client.call('lab.action', input));
       }
       case 'type': {
         const script = { text: `set +eu +o pipefail\n${remedy.command}`, user: null, kind: 'node' } as const;
-        return tested.change(() => mustRun(tested, remedy.node ?? tested.members[0] ?? '', remedy.command, script));
+        return testedLab.change(() =>
+          mustRun(testedLab, remedy.node ?? testedLab.members[0] ?? '', remedy.command, script),
+        );
       }
       case 'finish':
-        return tested.perform(() => client.call('lab.finish', { lab }));
+        return testedLab.perform(() => client.call('lab.finish', { lab }));
       case 'add-member':
-        return tested.perform(() => client.call('member.add', { lab }));
+        return testedLab.perform(() => client.call('member.add', { lab }));
       case 'remove-member':
       case 'replace-member': {
         const call = remedy.do === 'remove-member' ? 'member.remove' : 'member.replace';
-        return tested.perform(() =>
+        return testedLab.perform(() =>
           client.call(call, { lab, node: remedy.node, force: force || remedy.force === true }),
         );
       }
       case 'heal':
-        return tested.change(() => client.call('links.heal', { lab, force }));
+        return testedLab.change(() => client.call('links.heal', { lab, force }));
       case 'snapshots':
         return Promise.reject(new LabError('input/invalid', 'A list of snapshots repairs nothing.'));
       default:

@@ -4,14 +4,17 @@ import { History } from '../history.ts';
 import { allEnded } from '../../../lib/all-ended.ts';
 import type { CanaryClient } from './canary-client.ts';
 
-/** Milliseconds between two writes during a planned change. A handover can lose the writes of less than a second. */
-const changePace = 200;
+/**
+ * The interval between two writes during a planned change. It is short because a switchover may only lose the writes of
+ * a fraction of a second.
+ */
+const changeWriteIntervalMs = 200;
 
 /**
- * Writes from the other nodes while a node is changed. The change begins after the first acknowledged write.
- * @returns the numbers that were acknowledged
+ * Writes from the other nodes while `node` is changed. The change begins after the first acknowledged write.
+ * @returns the numbers of the acknowledged writes
  * @throws the error of the change, or LabError 'cancelled' | 'engine/*'; 'command/failed' if no write is acknowledged,
- *   since that would prove nothing
+ *   since the test would prove nothing
  */
 export async function writeDuring(
   client: CanaryClient,
@@ -21,7 +24,7 @@ export async function writeDuring(
   const writes = new Writes(client, node);
   let hasEnded = false;
   const writing = client.lab.until(Number.POSITIVE_INFINITY, () => {
-    writes.keepUp(changePace);
+    writes.keepUp(changeWriteIntervalMs);
     return hasEnded;
   });
   const whileWriting = async () => {
@@ -36,56 +39,64 @@ export async function writeDuring(
   return writes.history.acknowledged().map(({ n }) => n);
 }
 
-/** A client beside the server does not use the network, so it cannot refute that the others do not get through. */
-function writingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
+/**
+ * Returns the nodes to write from. If the view says that clients cannot reach the leader, the leader's node is left
+ * out: a client there does not use the network, so its success would refute nothing.
+ */
+function listWritingNodes({ lab: { members }, roles }: CanaryClient): readonly string[] {
   const { refusesClients, reachedBy } = roles.database.replicas.find(({ node }) => node === roles.leader) ?? {};
-  const others = members.filter((node) => node !== roles.leader);
-  const isUnreached = refusesClients !== undefined || others.every((node) => reachedBy?.includes(node) === false);
-  return isUnreached && others.length > 0 ? others : members;
+  const nonLeaders = members.filter((node) => node !== roles.leader);
+  const isLeaderUnreachable =
+    refusesClients !== undefined || nonLeaders.every((node) => reachedBy?.includes(node) === false);
+  return isLeaderUnreachable && nonLeaders.length > 0 ? nonLeaders : members;
 }
 
-/** Writes that do not wait for each other, since one to a lost server can hang until its limit. */
+/**
+ * Sends the writes of a recipe test from each node in turn. They do not wait for each other, since a write to a lost
+ * server can hang until its timeout.
+ */
 export class Writes {
   readonly history = new History();
-  readonly #open = new Set<Promise<void>>();
+  readonly #pending = new Set<Promise<void>>();
   readonly #stop = new AbortController();
   readonly #errors: unknown[] = [];
 
-  /** @param apart a node on which no write runs */
+  /** @param excludedNode a node on which no write runs */
   constructor(
     private readonly client: CanaryClient,
-    private readonly apart?: string,
+    private readonly excludedNode?: string,
   ) {
-    // Each open write listens to it, and Node warns about more than ten.
+    // Each pending write listens to this signal, and Node warns about more than ten listeners.
     setMaxListeners(Infinity, this.#stop.signal);
   }
 
   /**
-   * Starts the next write if it is due.
-   * @throws the error of an earlier one that says nothing about the lab, e.g. of the engine
+   * Starts the next write if it is due. Call it repeatedly.
+   * @throws the error of an earlier write that says nothing about the lab, e.g. an engine failure
    */
-  keepUp(usualPace: number): void {
-    const pace = usualPace * this.client.slowdown;
+  keepUp(baseIntervalMs: number): void {
+    const intervalMs = baseIntervalMs * this.client.slowdown;
     if (this.#errors.length > 0) throw this.#errors[0];
-    const usable = writingNodes(this.client).filter((node) => node !== this.apart);
+    const usable = listWritingNodes(this.client).filter((node) => node !== this.excludedNode);
     const { history } = this;
     const node = usable[history.writes.length % usable.length];
-    history.pace = pace;
-    if (node === undefined || Date.now() - (history.writes.at(-1)?.sentAt ?? 0) < pace) return;
+    history.pace = intervalMs;
+    if (node === undefined || Date.now() - (history.writes.at(-1)?.sentAt ?? 0) < intervalMs) return;
     const n = this.client.next();
-    const end = history.send(n, Date.now());
+    const recordResult = history.send(n, Date.now());
     const writing: Promise<void> = this.client
       .run('write', node, { n }, this.#stop.signal)
       .then(
-        ({ exitCode, timedOut }) => end(exitCode === 0 ? 'acknowledged' : timedOut ? 'unknown' : 'refused', Date.now()),
+        ({ exitCode, timedOut }) =>
+          recordResult(exitCode === 0 ? 'acknowledged' : timedOut ? 'unknown' : 'refused', Date.now()),
         (error: unknown) => void this.#errors.push(error),
       )
-      .finally(() => this.#open.delete(writing));
-    this.#open.add(writing);
+      .finally(() => this.#pending.delete(writing));
+    this.#pending.add(writing);
   }
 
   async stop(): Promise<void> {
     this.#stop.abort();
-    await Promise.all(this.#open);
+    await Promise.all(this.#pending);
   }
 }

@@ -1,22 +1,30 @@
 import { LabError } from '../../../../shared/errors.ts';
 import type { Connection, Remote, TestClient } from '../../../core/recipes/test-client.ts';
 
-/** Writes in one series. A test client can only remove whole series. */
-const batchSize = 50;
+/** The number of writes in one series. */
+const writesPerSeries = 50;
 
-/** Spreads the writes of one client over many series, so that old rows can be removed while it goes on. */
+/**
+ * Spreads the writes of one Keep writing client over many series (named groups of rows). A test client can only remove
+ * whole series, so this lets old rows be removed while the client continues.
+ */
 export class Batches {
-  /** The server of each write that was acknowledged and not yet asked for. Null if its address moves between nodes. */
+  /**
+   * The server of each acknowledged write, until {@link takeServer} fetches it. Null if the address moves between
+   * nodes.
+   */
   readonly #servers = new Map<number, string | null>();
-  #last = 0;
-  /** The first mark also lets a script create its table. */
+  #newestWrite = 0;
+  /**
+   * Whether any mark (the row that registers a series) was written. The first one also lets a script create its table.
+   */
   #hasMarked = false;
   #isClosed = false;
-  readonly #sent = new Set<Promise<unknown>>();
-  /** The words of the last server that has refused a write, and the number of that write. */
+  readonly #pendingRequests = new Set<Promise<unknown>>();
+  /** The most recent refusal by a server: its message, and the number of the refused write. */
   refusal: { readonly n: number; readonly message: string } | null = null;
 
-  /** @param mayMark false once the rows may have been removed */
+  /** @param mayMark returns false once the rows may have been removed, so that no mark is written again */
   constructor(
     private readonly name: string,
     private readonly mayMark: () => boolean,
@@ -24,32 +32,32 @@ export class Batches {
 
   /** The series of the newest write. */
   get current(): string {
-    return this.seriesOf(this.#last);
+    return this.seriesOf(this.#newestWrite);
   }
 
   get next(): string {
-    return this.seriesOf(this.#last + batchSize);
+    return this.seriesOf(this.#newestWrite + writesPerSeries);
   }
 
   seriesOf(n: number): string {
-    return `${this.name}.${Math.floor(n / batchSize)}`;
+    return `${this.name}.${Math.floor(n / writesPerSeries)}`;
   }
 
-  /** The series from that of this write to the current one. */
+  /** Returns the series from the one that contains write `n` to the current one. */
   since(n: number): readonly string[] {
-    const first = Math.floor(Math.min(n, this.#last) / batchSize);
-    const length = Math.floor(this.#last / batchSize) - first + 1;
-    return Array.from({ length }, (_, index) => this.seriesOf((first + index) * batchSize));
+    const first = Math.floor(Math.min(n, this.#newestWrite) / writesPerSeries);
+    const length = Math.floor(this.#newestWrite / writesPerSeries) - first + 1;
+    return Array.from({ length }, (_, index) => this.seriesOf((first + index) * writesPerSeries));
   }
 
-  /** The node whose server took a write. Can be asked once. */
+  /** Returns the node whose server accepted write `n`, and forgets it, so it can only be called once for each write. */
   takeServer(n: number): string | null {
     const server = this.#servers.get(n) ?? null;
     this.#servers.delete(n);
     return server;
   }
 
-  /** The same client, whose writes go to these series, whichever they name. */
+  /** Wraps a client so that each write goes to the series for its number, whichever series the caller names. */
   around(client: TestClient): TestClient {
     const batched = (remote: Remote, connection: Connection): Connection => ({
       mark: (series) => this.#send(() => this.#mark(connection, series)),
@@ -58,7 +66,7 @@ export class Batches {
       cleanUp: (series) => connection.cleanUp(series),
       close: () => connection.close(),
       write: async (_series, n) => {
-        this.#last = Math.max(this.#last, n);
+        this.#newestWrite = Math.max(this.#newestWrite, n);
         try {
           await this.#send(() => this.#write(connection, n));
         } catch (error) {
@@ -74,18 +82,18 @@ export class Batches {
   }
 
   /**
-   * Adds no more rows. Resolves when none is on its way, since the process of a script goes on when its connection is
+   * Refuses further writes. Resolves when none is in flight, since a script's process continues after its connection is
    * closed.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.allSettled(this.#sent);
+    await Promise.allSettled(this.#pendingRequests);
   }
 
   #send(request: () => Promise<void>): Promise<void> {
     if (this.#isClosed) return Promise.reject(new LabError('source/silent', 'The client has ended.'));
-    const sent = request().finally(() => this.#sent.delete(sent));
-    this.#sent.add(sent);
+    const sent = request().finally(() => this.#pendingRequests.delete(sent));
+    this.#pendingRequests.add(sent);
     return sent;
   }
 

@@ -11,115 +11,132 @@ import { CopyReader } from './copy-reader.ts';
 import type { Ledger, Watched } from './ledger.ts';
 import type { SideClient } from './side-client.ts';
 
-/** In ms. A younger write can be on its way to the other copies. */
-const onItsWay = 1000;
+/** A write younger than this may still be on its way to the other replicas. */
+const replicationGraceMs = 1000;
 
-/** The most series that one round removes. Some products need a request for each row. */
-const removedAtOnce = 2;
+/** The maximum number of series that one round removes, since some products need a request for each row. */
+const maxSeriesRemovedPerRound = 2;
 
-/** The lab as one round of checks sees it. */
+/** The state of the lab for one round of checks, with one writing client for each side of a partition. */
 export interface Round {
   readonly clients: Clients;
   readonly database: DatabaseView;
   readonly sides: readonly SideClient[];
-  /** The groups of a partition; empty without one. */
+  /** The nodes on each side of a partition; empty without one. */
   readonly groups: readonly (readonly string[])[];
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
-const mayTakeWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
-const isIn = (rows: FoundRows, { series, n }: Watched) => rows.get(series)?.has(n) === true;
-const readerNode = ({ node, placement }: SideClient) =>
+const mayAcceptWrites = (one: Replica) => !isDown(one) && (one.leads ?? one.kind === 'unknown');
+const hasRow = (rows: FoundRows, { series, n }: Watched) => rows.get(series)?.has(n) === true;
+const getReaderNode = ({ node, placement }: SideClient) =>
   placement.serving.includes(node) ? node : (placement.serving[0] ?? node);
 
 /**
- * Where a majority decides, a side that can write has all writes. Waiting for the others would only make its list old.
+ * Returns the sides whose rows are worth listing. In a consensus database, a side that can write has all writes, and
+ * waiting for the others would only make its list stale.
  */
-function worthListing({ database, sides }: Round): readonly SideClient[] {
+function selectSidesToList({ database, sides }: Round): readonly SideClient[] {
   const writing = sides.filter(({ last }) => last.writes === 'acknowledged');
   return hasVotes(database) && writing.length > 0 ? writing : sides;
 }
 
-/** Compares the ledger with the database, and removes the rows that it no longer needs. */
+/**
+ * The background check of Keep writing. It compares the ledger of acknowledged writes with the database, to find writes
+ * that are lost or at risk, and removes the rows that the ledger does not need any more.
+ */
 export class Checker {
-  /** When the last round began that could tell which writes are lost, and which are at risk. */
+  /**
+   * The start of the last round that could tell which writes are lost, and of the last that could tell which are at
+   * risk.
+   */
   readonly checkedAt: { lost: Millis | null; atRisk: Millis | null } = { lost: null, atRisk: null };
   #readers = new Map<string, CopyReader>();
-  #listed = new Map<SideClient, FoundRows>();
+  #lastLists = new Map<SideClient, FoundRows>();
 
   constructor(private readonly ledger: Ledger) {}
 
-  /** What a client on a side gets when it reads. */
+  /** Returns whether reads on a client's side are current, stale or failing. */
   readsOf(side: SideClient): Pick<WritingClient, 'reads' | 'staleSince' | 'readError'> {
-    const { why, staleSince = null } = this.#readers.get(readerNode(side)) ?? {};
+    const { why, staleSince = null } = this.#readers.get(getReaderNode(side)) ?? {};
     if (why === undefined) return { reads: null, staleSince: null, readError: null };
     if (why !== null) return { reads: 'failed', staleSince: null, readError: why };
     return { reads: staleSince === null ? 'current' : 'stale', staleSince, readError: null };
   }
 
+  /** Runs one round: lists the rows, confirms missing ones, polls each replica, and updates the ledger. */
   async check(round: Round): Promise<void> {
     const { ledger, checkedAt } = this;
     const { database } = round;
-    const sides = worthListing(round);
+    const sides = selectSidesToList(round);
     const startedAt = Date.now();
     const [writes, readers] = [[...ledger.watched], this.#readers];
-    this.#listed = await this.#list(sides, (connection) => connection.list());
-    const lists = [...this.#listed.values()];
-    if (lists.length > 0) for (const write of writes) write.isListed = lists.some((rows) => isIn(rows, write));
-    const missing = await this.#confirm(sides, lists.length > 0 ? writes.filter(({ isListed }) => !isListed) : []);
-    const copies = hasVotes(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
-    const due = writes.filter(({ at, isListed }) => startedAt - at >= onItsWay || isListed === false);
-    // The clients were replaced meanwhile.
+    this.#lastLists = await this.#list(sides, (connection) => connection.list());
+    const lists = [...this.#lastLists.values()];
+    if (lists.length > 0) for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
+    const missing = await this.#confirmMissing(
+      sides,
+      lists.length > 0 ? writes.filter(({ isListed }) => !isListed) : [],
+    );
+    const replicas = hasVotes(database) ? [] : database.replicas.filter(({ kind }) => kind !== 'none');
+    const due = writes.filter(({ at, isListed }) => startedAt - at >= replicationGraceMs || isListed === false);
+    // A different map means that {@link disconnect} was called meanwhile, so this round's data is out of date.
     if (readers !== this.#readers) return;
-    const running = copies.filter((one) => !isDown(one)).map(({ node }) => node);
-    await this.#read(round.clients, [...round.sides.map(readerNode), ...running], due);
+    const running = replicas.filter((one) => !isDown(one)).map(({ node }) => node);
+    await this.#pollReplicas(round.clients, [...round.sides.map(getReaderNode), ...running], due);
     if (readers !== this.#readers) return;
     const wasRead = ({ node }: Replica) => this.#readers.get(node)?.why === null;
-    const primaries = copies.filter(mayTakeWrites);
+    const primaries = replicas.filter(mayAcceptWrites);
     if (primaries.every(wasRead)) ledger.lose(missing.filter(({ on }) => !primaries.some(({ node }) => on.has(node))));
-    // Where a majority decides, a server that accepts no writes can be behind, and no other copy is asked.
-    const isOpen = hasVotes(database) && missing.length === 0 && writes.some(({ isListed }) => !isListed);
-    if (lists.length > 0 && !isOpen) checkedAt.lost = startedAt;
-    if (copies.every((one) => wasRead(one) || !one.answers)) {
-      for (const write of due) write.isAtRisk = isAtRisk(write, copies, round.groups);
+    // In a consensus database, a server that accepts no writes can lag, and no other replica is queried. An unlisted
+    // write that was not confirmed as missing therefore leaves the round inconclusive.
+    const isInconclusive = hasVotes(database) && missing.length === 0 && writes.some(({ isListed }) => !isListed);
+    if (lists.length > 0 && !isInconclusive) checkedAt.lost = startedAt;
+    if (replicas.every((one) => wasRead(one) || !one.answers)) {
+      for (const write of due) write.isAtRisk = isAtRisk(write, replicas, round.groups);
       checkedAt.atRisk = startedAt;
     }
     ledger.settle(
-      copies.map(({ node }) => node),
+      replicas.map(({ node }) => node),
       startedAt,
     );
   }
 
-  /** Removes rows that the last check has listed. What fails is still there for the next round. */
+  /**
+   * Removes a few obsolete series among those that the last check listed. After a failure, the next round tries again.
+   */
   async sweep({ parts: { id } }: Clients, sides: readonly SideClient[]): Promise<void> {
     const busy = sides.flatMap(({ busySeries }) => busySeries);
     const needed = new Set([...busy, ...this.ledger.watched.map(({ series }) => series)]);
     for (const side of sides.filter(({ last }) => last.writes === 'acknowledged')) {
-      const own = [...(this.#listed.get(side)?.keys() ?? [])].filter((series) => ownerOf(series) === id);
-      const old = own.filter((series) => !needed.has(series)).slice(0, removedAtOnce);
-      if (old.length > 0) await whyNot(side.writer.ask((connection) => connection.cleanUp(old)));
-      side.writer.client.cleanUpIfKilled?.([...new Set([...own, ...needed, side.batches.next])]);
+      const ownSeries = [...(this.#lastLists.get(side)?.keys() ?? [])].filter((series) => ownerOf(series) === id);
+      const obsoleteSeries = ownSeries.filter((series) => !needed.has(series)).slice(0, maxSeriesRemovedPerRound);
+      if (obsoleteSeries.length > 0) await whyNot(side.writer.ask((connection) => connection.cleanUp(obsoleteSeries)));
+      side.writer.client.cleanUpIfKilled?.([...new Set([...ownSeries, ...needed, side.batches.next])]);
     }
   }
 
-  /** Removes all rows that the ledger does not need, while no client writes. */
+  /** Removes all rows that the ledger does not need. Call it only while no client writes. */
   async clear({ parts: { id } }: Clients, sides: readonly SideClient[]): Promise<void> {
     const needed = new Set(this.ledger.watched.map(({ series }) => series));
     for (const side of sides) {
-      const listed = [...(this.#listed.get(side)?.keys() ?? [])];
-      const old = listed.filter((series) => ownerOf(series) === id && !needed.has(series));
-      if (old.length > 0) await whyNot(side.writer.ask((connection) => connection.cleanUp(old)));
+      const listed = [...(this.#lastLists.get(side)?.keys() ?? [])];
+      const obsoleteSeries = listed.filter((series) => ownerOf(series) === id && !needed.has(series));
+      if (obsoleteSeries.length > 0) await whyNot(side.writer.ask((connection) => connection.cleanUp(obsoleteSeries)));
     }
   }
 
-  /** Ends its connections. The next check opens new ones. */
+  /** Closes the connections to the replicas. The next check opens new ones. */
   disconnect(): void {
     for (const reader of this.#readers.values()) reader.close();
     this.#readers = new Map();
   }
 
-  /** Those of the writes that the servers lack which accept writes now. None if no server does. */
-  async #confirm(sides: readonly SideClient[], writes: readonly Watched[]): Promise<readonly Watched[]> {
+  /**
+   * Returns those of the writes that are also missing on the servers that currently accept writes, which a new mark
+   * proves. Returns none if no server accepts writes.
+   */
+  async #confirmMissing(sides: readonly SideClient[], writes: readonly Watched[]): Promise<readonly Watched[]> {
     if (writes.length === 0) return [];
     const marked = await this.#list(sides, async (connection, { batches: { current } }) => {
       await connection.mark(current);
@@ -128,11 +145,11 @@ export class Checker {
       return rows;
     });
     const lists = [...marked.values()];
-    for (const write of writes) write.isListed = lists.some((rows) => isIn(rows, write));
+    for (const write of writes) write.isListed = lists.some((rows) => hasRow(rows, write));
     return lists.length === 0 ? [] : writes.filter(({ isListed }) => !isListed);
   }
 
-  /** The lists of the sides that got one. */
+  /** Runs a listing request on each side, and returns the rows of those sides on which it succeeded. */
   async #list(
     sides: readonly SideClient[],
     request: (connection: Connection, side: SideClient) => Promise<FoundRows>,
@@ -144,7 +161,7 @@ export class Checker {
     return lists;
   }
 
-  async #read(clients: Clients, nodes: readonly string[], writes: readonly Watched[]): Promise<void> {
+  async #pollReplicas(clients: Clients, nodes: readonly string[], writes: readonly Watched[]): Promise<void> {
     for (const [node, reader] of this.#readers) {
       if (nodes.includes(node)) continue;
       reader.close();
@@ -152,7 +169,7 @@ export class Checker {
     }
     for (const node of nodes) {
       const client = this.#readers.has(node) ? null : clients.parts.on(node);
-      // A side can consist of nodes without a server.
+      // Skip nodes without a server, of which a side can consist entirely.
       if (client?.remotes.some((one) => one.node === node) === true || client?.local?.node === node)
         this.#readers.set(node, new CopyReader(client, node));
     }
@@ -161,17 +178,18 @@ export class Checker {
 }
 
 /**
- * Whether promoting another copy, or keeping another primary, would lose it.
- * @param copies empty where a majority decides
+ * Whether a write would be lost by promoting another replica, or by keeping another primary of a split brain. The
+ * write's `on` has the nodes that are known to have it.
+ * @param replicas empty for a consensus database, where no acknowledged write is at risk
  */
-export function isAtRisk({ on }: Pick<Watched, 'on'>, copies: readonly Replica[], groups: Round['groups']): boolean {
-  const lacking = copies.filter(({ node }) => !on.has(node));
-  if (lacking.length === 0) return false;
-  if (copies.length - lacking.length <= 1) return copies.length > 1;
-  // Without a primary that has it, the user can promote any copy.
-  const isLed = copies.some(({ node, answers, leads }) => answers && leads === true && on.has(node));
-  if (!isLed && lacking.some(({ answers }) => answers)) return true;
-  const sideLacks = (group: readonly string[]) =>
-    lacking.some(({ node }) => group.includes(node)) && !group.some((node) => on.has(node));
-  return groups.some(sideLacks) || lacking.some(({ answers, leads }) => answers && leads === true);
+export function isAtRisk({ on }: Pick<Watched, 'on'>, replicas: readonly Replica[], groups: Round['groups']): boolean {
+  const replicasWithout = replicas.filter(({ node }) => !on.has(node));
+  if (replicasWithout.length === 0) return false;
+  if (replicas.length - replicasWithout.length <= 1) return replicas.length > 1;
+  // If no responding primary has the write, the user can promote any replica.
+  const isOnPrimary = replicas.some(({ node, answers, leads }) => answers && leads === true && on.has(node));
+  if (!isOnPrimary && replicasWithout.some(({ answers }) => answers)) return true;
+  const isMissingOnSide = (group: readonly string[]) =>
+    replicasWithout.some(({ node }) => group.includes(node)) && !group.some((node) => on.has(node));
+  return groups.some(isMissingOnSide) || replicasWithout.some(({ answers, leads }) => answers && leads === true);
 }

@@ -4,11 +4,11 @@ import { whyNot } from '../changes.ts';
 import { OwnServer } from '../clients/own-server.ts';
 import type { Watched } from './ledger.ts';
 
-/** Finds out which writes the copy on one node has, with a few reads on that node. */
+/** Finds out which of Keep writing's acknowledged writes the replica on one node has, with a few reads on that node. */
 export class CopyReader {
-  /** Why the last look failed. Null if it did not; undefined before the first. */
+  /** Why the last poll failed. Null if it succeeded; undefined before the first. */
   why: string | null | undefined;
-  /** When the oldest write that the copy lacks was acknowledged. */
+  /** When the oldest write that the replica is missing was acknowledged. Null if it has all. */
   staleSince: Millis | null = null;
   readonly #server: OwnServer;
 
@@ -16,47 +16,56 @@ export class CopyReader {
     client: TestClient,
     readonly node: string,
   ) {
-    // The local way of a script finds the primary, wherever that is.
-    const { local, ...others } = client;
-    this.#server = new OwnServer(local?.node === node ? client : others, node);
+    // A script client's `local` route leads to the primary, wherever that is, so drop it unless it is pinned to this
+    // node.
+    const { local, ...clientWithoutLocal } = client;
+    this.#server = new OwnServer(local?.node === node ? client : clientWithoutLocal, node);
   }
 
-  /** Updates `on` of these writes. @param probe a series to read if there is nothing to look for */
+  /**
+   * Updates each write's `on`, the set of nodes that have it.
+   * @param probe a series to read if there is nothing to check, to test that reads work
+   */
   async look(writes: readonly Watched[], probe: string): Promise<void> {
-    this.why = await whyNot(this.#look(writes, probe));
+    this.why = await whyNot(this.#poll(writes, probe));
   }
 
   close(): void {
     this.#server.close();
   }
 
-  async #look(writes: readonly Watched[], probe: string): Promise<void> {
+  async #poll(writes: readonly Watched[], probe: string): Promise<void> {
     const { node } = this;
     const streams = new Map<string, Watched[]>();
-    // A copy that had a write which is missing elsewhere can have been replaced since.
+    // Also recheck writes that were missing from the last listing, because a replica that had one may have been
+    // overwritten since.
     for (const write of writes.filter(({ on, isListed }) => !on.has(node) || isListed === false)) {
       const key = `${write.stream} ${write.isListed}`;
       if (streams.get(key)?.push(write) === undefined) streams.set(key, [write]);
     }
     if (streams.size === 0) await this.#has(writes.at(-1) ?? { series: probe, n: 0 });
     for (const stream of streams.values()) {
-      const count = await this.#countIn(stream);
+      const count = await this.#countReplicated(stream);
       for (const [index, { on }] of stream.entries()) on[index < count ? 'add' : 'delete'](node);
     }
-    const oldest = writes.find(({ on }) => !on.has(node))?.at;
-    this.staleSince = oldest === undefined ? null : Math.min(oldest, this.staleSince ?? oldest);
+    const oldestMissingAt = writes.find(({ on }) => !on.has(node))?.at;
+    this.staleSince =
+      oldestMissingAt === undefined ? null : Math.min(oldestMissingAt, this.staleSince ?? oldestMissingAt);
   }
 
-  /** How many of the first writes of a stream it has. Mostly that is all or none. */
-  async #countIn(stream: readonly Watched[]): Promise<number> {
-    let [least, most] = [0, stream.length];
-    for (let tries = 0; least < most; tries++) {
-      const index = tries === 0 ? most - 1 : tries === 1 ? least : (least + most) >> 1;
+  /**
+   * Returns how many writes of a stream the replica has, by binary search, since it always has a prefix. That is
+   * usually all or none, so both ends are tried first.
+   */
+  async #countReplicated(stream: readonly Watched[]): Promise<number> {
+    let [low, high] = [0, stream.length];
+    for (let tries = 0; low < high; tries++) {
+      const index = tries === 0 ? high - 1 : tries === 1 ? low : (low + high) >> 1;
       const write = stream[index];
-      if (write !== undefined && (await this.#has(write))) least = index + 1;
-      else most = index;
+      if (write !== undefined && (await this.#has(write))) low = index + 1;
+      else high = index;
     }
-    return least;
+    return low;
   }
 
   #has({ series, n }: Pick<Watched, 'series' | 'n'>): Promise<boolean> {

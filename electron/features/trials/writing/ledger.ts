@@ -3,13 +3,13 @@ import type { Risk, WriteSpan } from '../../../../shared/model/writing.ts';
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import { Pauses, Spans } from './spans.ts';
 
-/** In ms. A write is watched for at least this long. */
-const watchedFor = 30_000;
+/** A write is tracked for at least this long. */
+const minTrackedMs = 30_000;
 
-/** The most writes that are watched. At the usual pace, they are those of ten minutes. */
+/** The maximum number of tracked writes: ten minutes' worth at the default write interval. */
 export const mostWatched = 3000;
 
-/** The counts of one client, or of all. */
+/** The numbers of acknowledged, failed and lost writes of one client, or of all. */
 export interface Score {
   acknowledged: number;
   failed: number;
@@ -18,27 +18,31 @@ export interface Score {
 
 export const newScore = (): Score => ({ acknowledged: 0, failed: 0, lost: 0 });
 
-/** An acknowledged write whose row is still needed. */
+/** An acknowledged write that is still tracked, so its row must not be removed. */
 export interface Watched {
   readonly series: string;
   readonly n: number;
-  /** When it was acknowledged. */
+  /** When the write was acknowledged. */
   readonly at: Millis;
   readonly lane: number;
-  /** That of its client. */
+  /** The counts of the client that sent it. */
   readonly score: Score;
   /**
-   * Writes of the same stream went from one client to one server, so a copy that has one of them has the earlier ones.
+   * Identifies the client and the server. Writes of one stream replicate in order, so a replica that has one of them
+   * has the earlier ones.
    */
   readonly stream: string;
-  /** The nodes whose copies are known to have it. */
+  /** The nodes whose replicas are known to have the write. */
   readonly on: Set<string>;
-  /** Whether the last list of rows had it. Null until it was looked for. */
+  /** Whether the last listing of rows contained the write. Null until it was checked. */
   isListed: boolean | null;
   isAtRisk: boolean;
 }
 
-/** What became of the writes of Keep writing. It only keeps those that can still be lost, and counts the others. */
+/**
+ * The accounts of Keep writing: how many writes were acknowledged, failed, are at risk or were lost. To bound its
+ * memory, it only tracks the writes that can still be lost, and counts the others.
+ */
 export class Ledger {
   readonly total = newScore();
   readonly pauses = new Pauses();
@@ -47,17 +51,18 @@ export class Ledger {
   readonly #sent = new Spans();
   readonly #lost = new Spans();
 
-  constructor(private readonly most: number = mostWatched) {}
+  constructor(private readonly capacity: number = mostWatched) {}
 
-  /** Oldest first. */
+  /** The tracked writes, oldest first. */
   get watched(): readonly Watched[] {
     return this.#watched;
   }
 
   get isFull(): boolean {
-    return this.#watched.length >= this.most;
+    return this.#watched.length >= this.capacity;
   }
 
+  /** The writes at risk, grouped by the nodes that have them, largest group first. */
   get risks(): readonly Risk[] {
     const groups = new Map<string, Risk>();
     for (const { on } of this.#watched.filter(({ isAtRisk }) => isAtRisk)) {
@@ -79,12 +84,12 @@ export class Ledger {
     this.#sent.add(write.lane, 'acknowledged', write.at);
   }
 
-  failed(own: Score, lane: number, sentAt: Millis): void {
-    for (const score of [this.total, own]) score.failed += 1;
+  failed(clientScore: Score, lane: number, sentAt: Millis): void {
+    for (const score of [this.total, clientScore]) score.failed += 1;
     this.#sent.add(lane, 'failed', sentAt);
   }
 
-  /** A write that was lost once stays lost, even if a returning copy has it. */
+  /** Counts writes as lost, and stops tracking them. They stay lost even if a returning replica has them. */
   lose(writes: readonly Watched[]): void {
     for (const { score, lane, at } of writes) {
       for (const one of [this.total, score]) one.lost += 1;
@@ -93,21 +98,27 @@ export class Ledger {
     this.#forget(writes);
   }
 
-  /** Stops watching old writes that all these copies have. To make room, also those that are not at risk. */
-  settle(copies: readonly string[], now: Millis): void {
-    const old = this.#watched.filter(({ at, isListed, isAtRisk }) => now - at >= watchedFor && isListed && !isAtRisk);
-    const surplus = this.#watched.length - 0.9 * this.most;
-    this.#forget(old.filter(({ on }, index) => index < surplus || copies.every((node) => on.has(node))));
+  /**
+   * Stops tracking old writes that all these replicas have. When nearly full, also drops other old writes that are not
+   * at risk.
+   */
+  settle(replicaNodes: readonly string[], now: Millis): void {
+    const old = this.#watched.filter(({ at, isListed, isAtRisk }) => now - at >= minTrackedMs && isListed && !isAtRisk);
+    const surplus = this.#watched.length - 0.9 * this.capacity;
+    this.#forget(old.filter(({ on }, index) => index < surplus || replicaNodes.every((node) => on.has(node))));
   }
 
-  /** Stops watching all writes, because their rows are about to be removed or replaced. */
+  /**
+   * Stops tracking all writes, because their rows are about to be removed or replaced. Those not yet confirmed count as
+   * `unchecked`.
+   */
   close(): void {
     this.unchecked += this.#watched.filter(({ isListed }) => isListed !== true).length;
     this.#watched = [];
   }
 
   #forget(writes: readonly Watched[]): void {
-    const gone = new Set(writes);
-    if (gone.size > 0) this.#watched = this.#watched.filter((write) => !gone.has(write));
+    const dropped = new Set(writes);
+    if (dropped.size > 0) this.#watched = this.#watched.filter((write) => !dropped.has(write));
   }
 }

@@ -15,32 +15,36 @@ import { Stage, workStep } from '../stage.ts';
 import { holdersIn, readTrialLab, writtenIn, type TrialLab } from '../trial-lab.ts';
 import { leftWords, Trial } from '../trial.ts';
 
-/** In ms, for the removal to reach all copies. */
-const removalLimit = 5000;
+/** The time for the removal to reach all replicas. */
+const removalTimeoutMs = 5000;
 
 /**
- * Removes the rows of Keep writing from every copy that would not lose them by itself.
- * @throws LabError if some may be left
+ * Removes the rows of Keep writing: through one server in a consensus database, and otherwise on every responding
+ * replica.
+ * @throws LabError if some may remain, e.g. on a former primary that does not respond
  */
 export async function removeRows({ engine }: Pick<RunsDeps, 'engine'>, lab: TrialLab, id: string): Promise<void> {
   const database = writtenIn(lab, lab.view);
-  const copies = database?.replicas.filter(({ node }) => holdersIn(lab).includes(node)) ?? [];
-  const serving = copies.filter(({ answers }) => answers).map(({ node }) => node);
+  const replicas = database?.replicas.filter(({ node }) => holdersIn(lab).includes(node)) ?? [];
+  const serving = replicas.filter(({ answers }) => answers).map(({ node }) => node);
   if (database === undefined || serving.length === 0) throw new LabError('source/silent', 'No server responds.');
   const { leader, voting } = tallyOf(database);
   const nodes = hasVotes(database) ? [leader ?? voting[0] ?? serving[0] ?? ''] : serving;
   const clients = openClients(engine, lab, { id, nodes });
-  const why = await new Rows(clients).removeOn(toTheEnd, nodes, removalLimit).finally(() => clients.close());
-  if (why !== null) throw new LabError('source/silent', why);
-  const away = copies.filter((one) => !hasVotes(database) && !one.answers && wasPrimary(database, one));
-  const names = listed(away.map(({ node }) => node));
-  if (away.length > 0)
-    throw new LabError('source/silent', `${names} ${plural(away.length, 'does', 'do')} not respond.`);
+  const failure = await new Rows(clients).removeOn(toTheEnd, nodes, removalTimeoutMs).finally(() => clients.close());
+  if (failure !== null) throw new LabError('source/silent', failure);
+  const unreachablePrimaries = replicas.filter(
+    (one) => !hasVotes(database) && !one.answers && wasPrimary(database, one),
+  );
+  const names = listed(unreachablePrimaries.map(({ node }) => node));
+  if (unreachablePrimaries.length > 0)
+    throw new LabError('source/silent', `${names} ${plural(unreachablePrimaries.length, 'does', 'do')} not respond.`);
 }
 
 /**
- * Runs a trial of Keep writing. It is no run, since users go on changing the lab.
- * @returns why rows are left, or null
+ * Runs a trial of Keep writing in the background, and removes its rows afterwards. It is not a run, which would lock
+ * the lab, since users continue to change the lab meanwhile.
+ * @returns why rows remain, or null
  * @throws LabError
  */
 export async function runUnseen(trial: Trial, plan: Pick<TrialPlan, 'schedule' | 'hasRows'>): Promise<string | null> {
@@ -57,22 +61,27 @@ export async function runUnseen(trial: Trial, plan: Pick<TrialPlan, 'schedule' |
   return trial.left.map(leftWords).join(' ') || null;
 }
 
-/** Whether Keep writing has ended in a lab, or was killed, without removing its rows. */
-export const hasLeftRows = async ({ labs }: RunsDeps, open: OpenTrials, lab: string): Promise<boolean> =>
-  (await open.of(lab, () => labs.find(lab)))?.runs === false;
+/** Whether Keep writing ended in a lab, or its process was killed, without removing its rows. */
+export const hasLeftRows = async ({ labs }: RunsDeps, openTrials: OpenTrials, lab: string): Promise<boolean> =>
+  (await openTrials.of(lab, () => labs.find(lab)))?.runs === false;
 
-/** @returns why rows are still left, or null @throws LabError if the lab cannot be read */
-export async function removeLeftRows(deps: RunsDeps, open: OpenTrials, name: string): Promise<string | null> {
+/**
+ * Removes the rows that an earlier Keep writing session left, if any.
+ * @returns why rows still remain, or null
+ * @throws LabError if the lab cannot be read
+ */
+export async function removeLeftRows(deps: RunsDeps, openTrials: OpenTrials, name: string): Promise<string | null> {
   const lab = await readTrialLab(deps, name);
-  const found = await open.of(name, () => Promise.resolve(lab.found));
-  if (found?.runs !== false) return null;
-  const trial = new Trial(deps, lab, { ...found.record, process: thisProcess() }, open);
+  const openTrial = await openTrials.of(name, () => Promise.resolve(lab.found));
+  if (openTrial?.runs !== false) return null;
+  const trial = new Trial(deps, lab, { ...openTrial.record, process: thisProcess() }, openTrials);
   return runUnseen(trial, { schedule: () => Promise.resolve() });
 }
 
-/** The step with which `finish` does that. */
-export const leftRowsStep = (deps: RunsDeps, open: OpenTrials, lab: string): Step =>
+/** The step with which `quorate finish` removes the leftover rows of Keep writing. */
+export const leftRowsStep = (deps: RunsDeps, openTrials: OpenTrials, lab: string): Step =>
   workStep('writing', 'Remove the rows of Keep writing', async () => {
-    const why = await removeLeftRows(deps, open, lab);
-    if (why !== null) throw new LabError('engine/refused', why, { fix: 'Repair the lab, and finish it again.' });
+    const failure = await removeLeftRows(deps, openTrials, lab);
+    if (failure !== null)
+      throw new LabError('engine/refused', failure, { fix: 'Repair the lab, and finish it again.' });
   });

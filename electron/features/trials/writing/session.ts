@@ -12,11 +12,17 @@ import { runUnseen } from './left-rows.ts';
 import type { Turns } from './turns.ts';
 import { Writers } from './writers.ts';
 
-/** In ms. `tick`: between two looks at the lab. `settle`: for the last writes, and again for their check. */
-const times = { tick: 250, settle: 4000 } as const;
+/**
+ * `tick`: the interval between two polls of the lab. `settle`: the timeout for the last writes, and again for their
+ * check.
+ */
+const durationsMs = { tick: 250, settle: 4000 } as const;
 
-/** The runs for which the trial ends. A new one begins afterwards, and goes on counting. */
-const endsFor: Readonly<Record<string, WritingWait>> = {
+/**
+ * The kinds of run for which the trial has to end, each with the reason shown meanwhile. A new trial begins afterwards,
+ * and continues the counts.
+ */
+const runsThatEndTrial: Readonly<Record<string, WritingWait>> = {
   drill: 'trial',
   experiment: 'trial',
   prove: 'trial',
@@ -29,27 +35,34 @@ export interface SessionParts {
   readonly deps: RunsDeps;
   readonly lab: string;
   readonly turns: Turns;
-  /** Whether a run of any process has the lab. */
+  /** Whether a run of any process holds the lab's lock. */
   readonly isChanging: () => Promise<boolean>;
-  /** The most writes that it watches. */
+  /** The maximum number of writes that the ledger tracks. */
   readonly most: number;
-  /** Is called several times a second. */
+  /** Called several times a second, so that the view can be published. */
   readonly onTick: () => void;
 }
 
-/** Keep writing in one lab, from the switch to its end. */
+/**
+ * One session of Keep writing in a lab, from switching it on until it ends. Clients write continuously while the user
+ * breaks the lab, and a background check counts lost writes. The session consists of one or more trials, since it steps
+ * aside for runs such as drills and restores.
+ */
 export class Session {
   readonly #startedAt = Date.now();
   readonly #ledger: Ledger;
-  readonly #changes = new Changes(times.tick);
+  readonly #changes = new Changes(durationsMs.tick);
   #writers: Writers | null = null;
   #id: string | null = null;
   #waitsFor: WritingWait | null = null;
-  /** A run has the lab. Removing rows could disturb its comparison of copies. */
-  #isBesideRun = false;
+  /**
+   * Whether a run is changing the lab. No rows are removed then, because that could disturb the run's comparison of
+   * replicas.
+   */
+  #isRunInProgress = false;
   #isStopped = false;
   #checking: Promise<void> = Promise.resolve();
-  /** The counts of risk when the rows were last given up. */
+  /** The at-risk counts at the end of the last trial, which the view shows once the session has ended. */
   #lastRisks: Pick<WritingView, 'atRisk' | 'risks'> = { atRisk: null, risks: [] };
   #end: { readonly at: number; readonly problem: string | null } | null = null;
 
@@ -57,7 +70,7 @@ export class Session {
     this.#ledger = new Ledger(parts.most);
   }
 
-  /** It is in each of its rows. Null until it has begun to write. */
+  /** The session's id, which is part of each of its rows. Null until it has begun to write. */
   get id(): string | null {
     return this.#id;
   }
@@ -68,7 +81,7 @@ export class Session {
     const known = this.#writers?.known ?? { lost: false, atRisk: false };
     const atRisk = risks.reduce((sum, { count }) => sum + count, 0);
     const state = this.#state();
-    // While it waits, nothing is written, and the last check holds.
+    // While the session waits, nothing is written, so the last check is still valid.
     const wasChecked = state === 'waiting' && watched.length > 0 && watched.every(({ isListed }) => isListed);
     return {
       state,
@@ -87,13 +100,13 @@ export class Session {
     };
   }
 
-  /** Returns when it has ended. A failure is in the view. */
+  /** Runs the session until it is stopped or fails. A failure is not thrown, but reported in the view. */
   async run(): Promise<void> {
     const { deps, lab, isChanging } = this.parts;
     let problem: string | null = null;
     try {
       while (!this.#isStopped) {
-        if (!(await isChanging())) problem = await this.#trial(await readTrialLab(deps, lab));
+        if (!(await isChanging())) problem = await this.#runTrial(await readTrialLab(deps, lab));
         else {
           this.#waitsFor ??= 'change';
           await this.#tick();
@@ -119,56 +132,56 @@ export class Session {
     return acknowledged + failed === 0 && this.#ledger.pauses.last === null ? 'starting' : 'writing';
   }
 
-  /** @returns why rows are left, or null */
-  async #trial(lab: TrialLab): Promise<string | null> {
+  /** Runs one trial, until the session stops or a run needs the lab. @returns why rows remain, or null */
+  async #runTrial(lab: TrialLab): Promise<string | null> {
     const { deps, turns, isChanging, lab: name } = this.parts;
     const record = newRecord('writing', lab.found);
-    // With the id of rows that were left, it removes them as it goes.
-    const left = await turns.open.of(name, () => Promise.resolve(lab.found));
-    this.#id ??= left?.runs === false ? left.record.id : record.id;
+    // Reuse the id of an earlier session that left rows, so that they are removed along with this session's.
+    const leftover = await turns.open.of(name, () => Promise.resolve(lab.found));
+    this.#id ??= leftover?.runs === false ? leftover.record.id : record.id;
     const trial = new Trial(deps, lab, { ...record, id: this.#id }, turns.open);
-    let next: string | null = null;
+    let interruptingRun: string | null = null;
     return runUnseen(trial, {
       schedule: async () => {
         await turns.answer(name);
-        // A run that began before the record was stored has not announced itself.
-        if (!(await isChanging())) next = await this.#write(trial);
+        // Check the lock again, because a run that began before the record was stored has not announced itself.
+        if (!(await isChanging())) interruptingRun = await this.#write(trial);
       },
-      hasRows: () => next !== 'destroy' && next !== 'restore-snapshot',
+      hasRows: () => interruptingRun !== 'destroy' && interruptingRun !== 'restore-snapshot',
     });
   }
 
-  /** Writes until the trial has to end. @returns the kind of the run that needs that, or null */
+  /** Writes and checks until the trial has to end. @returns the kind of the run that ends it, or null */
   async #write(trial: Trial): Promise<string | null> {
     const { deps, lab, name, record } = trial;
-    const seen: { view: LabView | null } = { view: lab.view };
+    const latest: { view: LabView | null } = { view: lab.view };
     const stopViews = passOnViews(
       deps,
       name,
-      (view) => (seen.view = view),
-      () => (seen.view = null),
+      (view) => (latest.view = view),
+      () => (latest.view = null),
     );
-    const clientsFor = async (view: LabView) => {
+    const createClients = async (view: LabView) => {
       const found = await deps.labs.find(name);
       return openClients(deps.engine, { ...lab, found, view }, { id: record.id, nodes: [] });
     };
-    const writers = (this.#writers = new Writers(this.#ledger, clientsFor, lab.canary.linkWeight));
-    const isOwn = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
+    const writers = (this.#writers = new Writers(this.#ledger, createClients, lab.canary.linkWeight));
+    const isOriginalContainer = ({ id }: { readonly id: string }) => record.containers?.includes(id) === true;
     const checks = { next: 0, failures: [] as unknown[] };
-    [this.#waitsFor, this.#isBesideRun] = [null, false];
+    [this.#waitsFor, this.#isRunInProgress] = [null, false];
     try {
-      for (; !this.#isStopped && seen.view?.nodes.some(isOwn) === true; await this.#tick()) {
+      for (; !this.#isStopped && latest.view?.nodes.some(isOriginalContainer) === true; await this.#tick()) {
         if (checks.failures.length > 0) throw checks.failures[0];
-        const run = await this.#yieldToRuns(writers);
-        if (run !== null) return run;
-        const { view } = seen;
+        const runKind = await this.#yieldToRuns(writers);
+        if (runKind !== null) return runKind;
+        const { view } = latest;
         const database = view === null ? undefined : writtenIn(lab, view);
-        // Clients stay where they are while a snapshot has paused the nodes, or the engine does not respond.
+        // Pause the clients, without moving them, while a snapshot has paused the nodes or the engine does not respond.
         if (view === null || database === undefined || view.saving !== undefined) writers.want(false);
         else await whyNot(writers.follow(view, database, this.#waitsFor === null));
         if (Date.now() < checks.next || (this.#waitsFor ?? 'copies') !== 'copies') continue;
         checks.next = Infinity;
-        this.#checking = writers.check(!this.#isBesideRun).then(
+        this.#checking = writers.check(!this.#isRunInProgress).then(
           () => void (checks.next = Date.now() + writers.checkPause),
           (error: unknown) => void (error instanceof LabError ? (checks.next = 0) : checks.failures.push(error)),
         );
@@ -188,24 +201,26 @@ export class Session {
   }
 
   /**
-   * Makes room for a run that has announced itself, and goes on after its end.
-   * @returns its kind if the trial has to end for it
+   * Pauses the writes if a run that has announced itself needs that, and resumes them after its end.
+   * @returns the run's kind if the trial has to end for it
    */
   async #yieldToRuns(writers: Writers): Promise<string | null> {
     const { turns, lab, isChanging } = this.parts;
     const kind = await turns.announced(lab);
     if (kind === null) {
-      this.#isBesideRun &&= await isChanging();
-      if (!this.#isBesideRun || this.#waitsFor === 'copies') this.#waitsFor = this.#ledger.isFull ? 'copies' : null;
+      this.#isRunInProgress &&= await isChanging();
+      if (!this.#isRunInProgress || this.#waitsFor === 'copies') this.#waitsFor = this.#ledger.isFull ? 'copies' : null;
       return null;
     }
-    // A copy that goes on taking writes can never be compared with another primary.
-    this.#waitsFor = endsFor[kind] ?? (kind === 'take-snapshot' ? 'snapshot' : writers.isSplit ? 'change' : null);
-    this.#isBesideRun = true;
+    // In a split brain, pause for any run: a replica that keeps accepting writes can never be compared with the other
+    // primary.
+    this.#waitsFor =
+      runsThatEndTrial[kind] ?? (kind === 'take-snapshot' ? 'snapshot' : writers.isSplit ? 'change' : null);
+    this.#isRunInProgress = true;
     if (this.#waitsFor !== null) await this.#settle(writers);
-    if (kind in endsFor) return kind;
+    if (kind in runsThatEndTrial) return kind;
     if (this.#waitsFor !== null) this.#ledger.pauses.interrupt();
-    if (kind === 'take-snapshot') await this.#within(writers.clear());
+    if (kind === 'take-snapshot') await this.#awaitBriefly(writers.clear());
     await turns.answer(lab);
     return null;
   }
@@ -214,24 +229,24 @@ export class Session {
   async #settle(writers: Writers): Promise<void> {
     writers.want(false);
     this.parts.onTick();
-    await this.#changes.within(toTheEnd, times.settle, () => !writers.areWaiting);
+    await this.#changes.within(toTheEnd, durationsMs.settle, () => !writers.areWaiting);
     writers.want(false);
-    await this.#within((this.#checking = this.#checking.then(() => writers.check(false))));
+    await this.#awaitBriefly((this.#checking = this.#checking.then(() => writers.check(false))));
   }
 
-  /** Waits for work, but not for long. @throws what it throws in that time */
-  async #within(work: Promise<void>): Promise<void> {
+  /** Waits for `work`, but at most for the `settle` time. @throws what `work` throws in that time */
+  async #awaitBriefly(work: Promise<void>): Promise<void> {
     let hasEnded = false;
     const end = () => {
       hasEnded = true;
       this.#changes.notify();
     };
     work.then(end, end);
-    if (await this.#changes.within(toTheEnd, times.settle, () => hasEnded)) await work;
+    if (await this.#changes.within(toTheEnd, durationsMs.settle, () => hasEnded)) await work;
   }
 
   async #tick(): Promise<void> {
     this.parts.onTick();
-    await this.#changes.within(toTheEnd, times.tick, () => this.#isStopped);
+    await this.#changes.within(toTheEnd, durationsMs.tick, () => this.#isStopped);
   }
 }

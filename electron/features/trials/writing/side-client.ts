@@ -11,30 +11,33 @@ import { newScore, type Ledger, type Score } from './ledger.ts';
 import type { ClientPlacement } from './placement.ts';
 
 /**
- * In ms. `connect`: for a new client to reach a server, before its failures count. `doubt`: in which the engine reports
- * that a write only failed because the client's own node has ended.
+ * `connect`: the time for a new client to reach a server, before its failures count. `doubt`: how long a failed write
+ * is held back, in case the engine reports that it only failed because the client's own node has stopped.
  */
-const times = { connect: 1500, doubt: 1000 } as const;
+const durationsMs = { connect: 1500, doubt: 1000 } as const;
 
-/** How many times as long a client pauses whose writes are processes. */
-const costlyFactor = 2.5;
+/** The factor on the write interval of a client that starts a process for each write. */
+const costlyIntervalFactor = 2.5;
 
-/** The writes that stay in the history, for its round trip. */
-const remembered = 5;
+/** The number of writes that stay in the history, for estimating the round-trip time. */
+const retainedWrites = 5;
 
-let made = 0;
+let clientCount = 0;
 
-type Last = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took'>;
+type LastWriteStatus = Pick<WritingClient, 'writes' | 'error' | 'server' | 'took'>;
 
-/** The client of a drill on one side, which hands its results to the ledger and forgets them. */
+/**
+ * The Keep writing client on one side of a partition, or in the whole lab if there is none. It wraps a `Writer`, passes
+ * its results to the ledger, and then drops them to bound its memory.
+ */
 export class SideClient {
   readonly writer: Writer;
   readonly batches: Batches;
   score: Score = newScore();
-  last: Last = { writes: null, error: null, server: null, took: null };
-  readonly #name = `k${Date.now().toString(36)}${(made++ % 36).toString(36)}`;
-  #counted = 0;
-  #isWanted = false;
+  last: LastWriteStatus = { writes: null, error: null, server: null, took: null };
+  readonly #name = `k${Date.now().toString(36)}${(clientCount++ % 36).toString(36)}`;
+  #lastFlushedWrite = 0;
+  #shouldWrite = false;
   #isReady = false;
 
   constructor(
@@ -44,59 +47,60 @@ export class SideClient {
     client: TestClient,
   ) {
     const series = `${clients.parts.id}.${this.#name}`;
-    this.batches = new Batches(series, () => this.#isWanted);
+    this.batches = new Batches(series, () => this.#shouldWrite);
     this.writer = new Writer({
       node,
       series,
       client: this.batches.around(client),
-      pace: clients.pace * (client.isCostly === true ? costlyFactor : 1),
+      pace: clients.pace * (client.isCostly === true ? costlyIntervalFactor : 1),
       onChange: () => undefined,
       onServer: () => undefined,
       reads: false,
     });
   }
 
-  /** Whether its only way to the database is the server of its own node. */
+  /** Whether the client can only reach the database through the server on its own node. */
   get needsOwnServer(): boolean {
     return this.writer.client.remotes.every(({ node }) => node === this.node);
   }
 
-  /** The series that can have writes which the ledger does not know yet. */
+  /** The series that can contain writes which the ledger does not know yet. */
   get busySeries(): readonly string[] {
-    return this.batches.since(this.#counted + 1);
+    return this.batches.since(this.#lastFlushedWrite + 1);
   }
 
-  /** Connects. It writes from then on, if that is wanted. */
+  /** Connects, and then starts writing if {@link setWriting} has enabled that. */
   async open(): Promise<void> {
     const { writer, batches, clients } = this;
     writer.open();
-    // A refusal shows in the first write.
-    const mark = async () => this.#isWanted && writer.ask((connection) => connection.mark(batches.current));
-    await whyNot(clients.changes.retry(toTheEnd, clients.limit(times.connect), mark));
+    // A failure of the mark is ignored here, because it shows again in the first write.
+    const mark = async () => this.#shouldWrite && writer.ask((connection) => connection.mark(batches.current));
+    await whyNot(clients.changes.retry(toTheEnd, clients.limit(durationsMs.connect), mark));
     this.#isReady = true;
-    this.want(this.#isWanted);
+    this.want(this.#shouldWrite);
   }
 
   want(writes: boolean): void {
-    this.#isWanted = writes;
+    this.#shouldWrite = writes;
     if (writes && this.#isReady) this.writer.write();
     else this.writer.stop();
   }
 
   /**
-   * Hands over the results so far, in the order of their writes.
-   * @param options `isMain`: its pauses are those of the lab. `leader`: who takes writes on its side, if the client
-   *   cannot tell. `end`: it is the last time, and its node `runs` or is `away`
+   * Passes the results so far to the ledger, in the order of their writes.
+   * @param options `isMain`: this client's pauses count as the lab's downtime. `leader`: the node that accepts writes
+   *   on its side, used if the client cannot tell. `end`: set on the last call, to whether the client's node still
+   *   `runs` or is `away`; failures of a client whose node is away do not count
    */
   count(ledger: Ledger, options: { isMain: boolean; leader: string | null; end?: 'runs' | 'away' }): void {
     const { history } = this.writer;
     const { isMain, leader, end } = options;
-    for (const write of history.writes.filter(({ n }) => n > this.#counted)) {
+    for (const write of history.writes.filter(({ n }) => n > this.#lastFlushedWrite)) {
       const { n, sentAt, endedAt, result } = write;
       const isAcknowledged = result === 'acknowledged' && endedAt !== null;
-      if (!isAcknowledged && end === undefined && (endedAt === null || Date.now() - endedAt < times.doubt)) break;
-      this.#counted = n;
-      if (isAcknowledged) this.#acknowledged(ledger, { ...write, endedAt }, isMain, leader);
+      if (!isAcknowledged && end === undefined && (endedAt === null || Date.now() - endedAt < durationsMs.doubt)) break;
+      this.#lastFlushedWrite = n;
+      if (isAcknowledged) this.#recordAcknowledged(ledger, { ...write, endedAt }, isMain, leader);
       else if (end !== 'away' && result !== null) {
         const { refusal } = this.batches;
         const error = refusal !== null && refusal.n >= n ? refusal.message : write.why;
@@ -105,21 +109,26 @@ export class SideClient {
         if (isMain) ledger.pauses.failed(sentAt);
       }
     }
-    history.forgetUpTo(this.#counted - remembered);
+    history.forgetUpTo(this.#lastFlushedWrite - retainedWrites);
   }
 
-  /** Resolves when no row is on its way. */
+  /** Closes the client. Resolves when no write is in flight. */
   close(): Promise<void> {
     this.want(false);
     this.writer.close();
     return this.batches.close();
   }
 
-  #acknowledged(ledger: Ledger, write: Write & { endedAt: Millis }, isMain: boolean, leader: string | null): void {
+  #recordAcknowledged(
+    ledger: Ledger,
+    write: Write & { endedAt: Millis },
+    isMain: boolean,
+    leader: string | null,
+  ): void {
     const { n, sentAt, endedAt: at } = write;
     const { batches, score, placement, writer } = this;
-    const known = batches.takeServer(n);
-    const server = (this.needsOwnServer ? null : known) ?? leader;
+    const acceptingNode = batches.takeServer(n);
+    const server = (this.needsOwnServer ? null : acceptingNode) ?? leader;
     const [series, stream] = [batches.seriesOf(n), `${this.#name} ${server}`];
     ledger.acknowledged({
       series,
@@ -128,7 +137,7 @@ export class SideClient {
       lane: placement.lane,
       score,
       stream,
-      on: new Set(known === null ? [] : [known]),
+      on: new Set(acceptingNode === null ? [] : [acceptingNode]),
     });
     this.last = { writes: 'acknowledged', error: null, server, took: Math.round(at - sentAt) };
     if (!isMain) return;

@@ -2,13 +2,13 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import type { WritePause, WriteSpan } from '../../../../shared/model/writing.ts';
 import { steadyTime } from '../checks/writes-work.ts';
 
-/** The older ones are forgotten. */
-const mostSpans = 200;
+/** The maximum number of spans. Older ones are dropped. */
+const maxSpans = 200;
 
-/** In ms. Writes that are further apart get a span each. */
-const apart = 3000;
+/** Writes that are at least this far apart get separate spans. */
+const maxGapInSpanMs = 3000;
 
-/** Writes as spans of time. */
+/** Merges consecutive writes with the same outcome into spans of time, for the chart of Keep writing. */
 export class Spans {
   readonly #spans: WriteSpan[] = [];
 
@@ -16,20 +16,23 @@ export class Spans {
     return [...this.#spans];
   }
 
-  /** Adds a write that is not older than the last one of its lane. */
+  /** Adds a write, which must not be older than the last one in its lane. */
   add(lane: number, kind: WriteSpan['kind'], at: Millis): void {
     const index = this.#spans.findLastIndex((span) => span.lane === lane);
     const last = this.#spans[index];
-    if (last?.kind === kind && at >= last.from && at - last.to < apart)
+    if (last?.kind === kind && at >= last.from && at - last.to < maxGapInSpanMs)
       this.#spans[index] = { ...last, to: Math.max(last.to, at) };
-    else if (this.#spans.push({ lane, kind, from: at, to: at }) > mostSpans) this.#spans.shift();
+    else if (this.#spans.push({ lane, kind, from: at, to: at }) > maxSpans) this.#spans.shift();
   }
 }
 
-/** The times without an acknowledged write. A pause continues if writes fail again within {@link steadyTime}. */
+/**
+ * Tracks the latest and the longest period without an acknowledged write. A pause continues if writes fail again within
+ * {@link steadyWritesMs}.
+ */
 export class Pauses {
   last: WritePause | null = null;
-  /** In ms. */
+  /** The duration of the longest completed pause, in milliseconds. */
   longest: number | null = null;
   #acknowledgedAt: Millis | null = null;
 
@@ -47,7 +50,10 @@ export class Pauses {
     this.longest = Math.max(this.longest ?? 0, this.#acknowledgedAt - this.last.from);
   }
 
-  /** No write is tried for a while, so nobody sees the end of a pause that lasts. */
+  /**
+   * Call this when no write will be tried for a while. An ongoing pause is discarded, because its end would not be
+   * observed.
+   */
   interrupt(): void {
     this.#acknowledgedAt = null;
     if (this.last?.to === null) this.last = null;

@@ -13,106 +13,113 @@ import { silentServers, silentStatuses } from './status-run.ts';
 import { watchWrites, type Watched } from './watch-writes.ts';
 import { runScripted } from '../../scripted/run-scripted.ts';
 
-/** The headline with its second line, for the details of a check. */
+/** Returns the quoted headline with its second line, for the details of a check. */
 export function headlineWords({ view }: Pick<TestedLab, 'view'>): string {
   const { text, detail } = headlineOf(view);
   return detail === '' ? `"${text}"` : `"${text}" (${detail})`;
 }
 
 /**
- * A healthy lab, in which a write has reached all copies.
- * @throws LabError if there is no such write, or of the deploy
+ * Prepares a healthy lab for a case of a recipe test, and returns a test client whose first write has reached all
+ * replicas.
+ * @throws LabError if that write fails or is not replicated, or of the deploy
  */
 export async function writtenLab({ recipe, bench, note }: Trying, shape: Shape): Promise<CanaryClient> {
   const client = new CanaryClient(recipe, await bench.healthy(shape));
   note('writing to the healthy lab');
-  const failed = (message: string) =>
+  const createFailure = (message: string) =>
     new LabError('command/failed', message, { detail: client.lastFailure.join('\n') });
-  if ((await client.succeed('prepare')) === null) throw failed('canary.prepare fails in a healthy lab.');
+  if ((await client.succeed('prepare')) === null) throw createFailure('canary.prepare fails in a healthy lab.');
   const n = await client.write();
-  if (n === null) throw failed(`No write works, although the verdict is ${headlineWords(client.lab)}.`);
-  const lacking = await client.lacking(n);
-  if (lacking.length > 0) throw failed(`${lackWords(lacking)} in a healthy lab.`);
+  if (n === null) throw createFailure(`No write works, although the verdict is ${headlineWords(client.lab)}.`);
+  const nodesMissingWrite = await client.lacking(n);
+  if (nodesMissingWrite.length > 0) throw createFailure(`${lackWords(nodesMissingWrite)} in a healthy lab.`);
   client.rows.add(n);
   return client;
 }
 
 /**
- * Kills, pauses or disconnects nodes, and compares the writes with what the verdict has said about their loss.
- * @returns whether writes have gone on, and none was lost
+ * Kills, pauses or disconnects nodes, and reports a check that compares the writes with what the headline predicted for
+ * that loss.
+ * @returns whether writes continued, and none was lost
  */
 export async function tryLoss(
-  trying: Trying,
+  context: Trying,
   client: CanaryClient,
   action: 'kill' | 'pause' | 'cut',
   nodes: readonly string[],
-  /** Whether a later kill shows if these writes last, so that it is enough to see them work. */
+  /** True if a later kill will show whether these writes keep working, so that it is enough to see them work once. */
   isFirstStep = false,
 ): Promise<boolean> {
   const { lab, roles } = client;
   const { view } = lab;
   const what = `${action} ${listed(nodes.map((node) => roles.named(node)))}`;
-  const before = canWrite(view, nodes);
-  const said = `The verdict was ${headlineWords(lab)}${before.can ? '' : `: ${before.why}`}.`;
+  const prediction = canWrite(view, nodes);
+  const headlineLine = `The verdict was ${headlineWords(lab)}${prediction.can ? '' : `: ${prediction.why}`}.`;
   const silent = silentServers(lab);
-  trying.note(what);
+  context.note(what);
   await lab.act(action, nodes);
-  // A new leader has needed the quorum that the old one may only not have missed yet.
+  // If the leader is lost, working writes are conclusive, because a new leader needed a quorum to be elected. An old
+  // leader may just not have noticed yet that it lost its quorum.
   const needsNewLeader = roles.leader !== null && nodes.includes(roles.leader);
-  const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && before.can));
-  const lost = await reportFault(trying, client, { what, before, said: [said], silent }, watched);
+  const watched = await watchWrites(client, !needsNewLeader && !(isFirstStep && prediction.can));
+  const lost = await reportFault(context, client, { what, before: prediction, said: [headlineLine], silent }, watched);
   const hasSurvived = watched.writes !== 'stop' && lost === 0;
-  trying.witness({ is: 'before kill', view, nodes, hasSurvived });
-  trying.witness({ is: 'after kill', view: watched.view, writes: watched.writes });
+  context.witness({ is: 'before kill', view, nodes, hasSurvived });
+  context.witness({ is: 'after kill', view: watched.view, writes: watched.writes });
   return hasSurvived;
 }
 
-/** Compares the writes with what the verdict says now, after a fault that it does not predict. */
-export async function tryState(trying: Trying, client: CanaryClient, what: string): Promise<void> {
-  trying.note(what);
+/**
+ * Reports a check that compares the writes with the current headline, after a fault for which the headline makes no
+ * prediction.
+ */
+export async function tryState(context: Trying, client: CanaryClient, what: string): Promise<void> {
+  context.note(what);
   const watched = await watchWrites(client, !canWrite(client.lab.view, []).can);
-  await reportFault(trying, client, { what, before: null, said: [], silent: [] }, watched);
+  await reportFault(context, client, { what, before: null, said: [], silent: [] }, watched);
 }
 
-interface Fault extends Pick<Evidence, 'before'> {
+interface InjectedFault extends Pick<Evidence, 'before'> {
   readonly what: string;
-  /** Lines about the verdict before it. */
+  /** Lines about the headline before the fault, for the check's details. */
   readonly said: readonly string[];
-  /** The nodes whose servers did not respond before it, e.g. because they hang. */
+  /** The nodes whose servers did not respond before the fault, e.g. because they hang. */
   readonly silent: readonly string[];
 }
 
-/** @returns how many earlier writes are known to be gone */
-async function reportFault(trying: Trying, client: CanaryClient, fault: Fault, watched: Watched) {
+/** Judges a fault, and reports the checks. @returns how many earlier writes are known to be lost */
+async function reportFault(context: Trying, client: CanaryClient, fault: InjectedFault, watched: Watched) {
   const { what, before, said, silent } = fault;
   const { writes, pause, last, view } = watched;
-  const now = canWrite(view, []);
-  const rows = writes === 'stop' || last === null ? {} : { rows: await rowsAfter(client, last, now) };
-  const outcome = judgeFault({ before, now, writes, pause, ...rows });
+  const writability = canWrite(view, []);
+  const rows =
+    writes === 'stop' || last === null ? {} : { rows: await inspectRowsAfterFault(client, last, writability) };
+  const outcome = judgeFault({ before, now: writability, writes, pause, ...rows });
   const printed = outcome.result === 'failed' ? client.lastFailure : [];
-  trying.report({ what, ...outcome, details: [...said, `Afterwards it was ${headlineWords(watched)}.`, ...printed] });
-  for (const check of await silentStatuses(trying.recipe, client.lab, silent)) trying.report(check);
+  context.report({ what, ...outcome, details: [...said, `Afterwards it was ${headlineWords(watched)}.`, ...printed] });
+  for (const check of await silentStatuses(context.recipe, client.lab, silent)) context.report(check);
   return rows.rows?.lost ?? 0;
 }
 
-async function rowsAfter(client: CanaryClient, last: number, now: Writability): Promise<Rows> {
+async function inspectRowsAfterFault(client: CanaryClient, lastWrite: number, writability: Writability): Promise<Rows> {
   const { lab } = client;
-  const late = now.can ? await client.lacking(last) : [];
+  const laggingNodes = writability.can ? await client.lacking(lastWrite) : [];
   const running = lab.view.nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
-  const having = await client.having(last, running);
-  if (having.length === 0) return { stored: false, lacking: [], lost: null };
-  if (!now.can && now.cause === 'split') {
+  const nodesWithWrite = await client.having(lastWrite, running);
+  if (nodesWithWrite.length === 0) return { stored: false, lacking: [], lost: null };
+  if (!writability.can && writability.cause === 'split') {
     const { leaders } = tallyOf(client.roles.database);
-    return { stored: true, lacking: leaders.filter((node) => !having.includes(node)), lost: null };
+    return { stored: true, lacking: leaders.filter((node) => !nodesWithWrite.includes(node)), lost: null };
   }
   const lost = await client.lostRows();
-  if (now.can) client.rows.add(last);
-  return { stored: true, lacking: late, lost };
+  if (writability.can) client.rows.add(lastWrite);
+  return { stored: true, lacking: laggingNodes, lost };
 }
 
 /**
- * Runs a trial, ends its faults, and waits until the lab is healthy. A lab that stays broken is destroyed. That is only
- * a warning, since no verdict promises that nodes come back by themselves.
+ * Runs a schedule of faults, ends them, and waits until the lab is healthy. A lab that stays broken is destroyed. That
+ * is only a warning, since no headline promises that nodes recover by themselves.
  * @param schedule returns false to leave the lab as it is
  */
 export async function tryFaults(
@@ -120,21 +127,21 @@ export async function tryFaults(
   client: CanaryClient,
   schedule: () => Promise<boolean>,
 ): Promise<void> {
-  let isSpoiled = false;
+  let mustDiscardLab = false;
   const warn = (happened: string, details: readonly string[] = []) => {
-    isSpoiled = true;
+    mustDiscardLab = true;
     report({ what: 'end the faults', claimed: 'the lab recovers', result: 'warning', happened, details });
   };
   await runScripted(client, {
     schedule,
-    undo: async (isWanted) => {
-      if (!isWanted || bench.lab !== client.lab || !client.lab.isBroken) return false;
+    undo: async (shouldRecover) => {
+      if (!shouldRecover || bench.lab !== client.lab || !client.lab.isBroken) return false;
       note('ending the faults');
-      const began = Date.now();
+      const startedAt = Date.now();
       await client.lab.repair();
-      const why = await bench.whyNotBack();
-      if (why !== null) warn(`not after ${secondsSince(began).toFixed(0)} s`, [`${why}.`]);
-      return why === null;
+      const problem = await bench.whyNotBack();
+      if (problem !== null) warn(`not after ${secondsSince(startedAt).toFixed(0)} s`, [`${problem}.`]);
+      return problem === null;
     },
     check: async () => {
       const lost = await client.lostRows();
@@ -142,5 +149,5 @@ export async function tryFaults(
       else if (lost > 0) warn(lostWords(lost));
     },
   });
-  if (isSpoiled) await bench.discard();
+  if (mustDiscardLab) await bench.discard();
 }

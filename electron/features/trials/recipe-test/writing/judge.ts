@@ -4,65 +4,78 @@ import type { Cause } from '../../../../../shared/verdict/needs.ts';
 import type { Check } from '../report.ts';
 import type { Watched } from './watch-writes.ts';
 
-/** All that is known about a fault. */
+/** Everything that a recipe test observed around one fault. */
 export interface Evidence extends Pick<Watched, 'writes' | 'pause'> {
   /**
-   * What the verdict said about the loss of these nodes. Null for a fault that it does not predict, e.g. a stopped
-   * service.
+   * What the headline predicted for the loss of these nodes. Null for a fault for which it makes no prediction, e.g. a
+   * stopped service.
    */
   readonly before: Writability | null;
-  /** What it says about writes now. */
+  /** What the headline says about writes after the fault. */
   readonly now: Writability;
-  /** If writes work: what became of them. */
+  /** If writes work: what happened to their rows. */
   readonly rows?: Rows;
 }
 
+/** The state of the test rows after a fault. */
 export interface Rows {
   /** Whether any node has the last acknowledged write. */
   readonly stored: boolean;
-  /** The nodes that lack it although the verdict counts on them. In a split: the leaders that lack it. */
+  /**
+   * The nodes that are missing that write although the headline counts on them. In a split brain: the leaders that are
+   * missing it.
+   */
   readonly lacking: readonly string[];
-  /** How many writes from before the fault are gone. Null if they cannot be listed. */
+  /** How many writes from before the fault are lost. Null if they cannot be listed. */
   readonly lost: number | null;
 }
 
 type Outcome = Pick<Check, 'happened' | 'result'>;
 
-/** Compares the verdict with what clients saw. Promising too much fails, and promising too little is a warning. */
+/**
+ * Compares the headline with what clients observed after a fault. A headline that promised too much fails the check,
+ * and one that promised too little gets a warning.
+ */
 export function judgeFault(evidence: Evidence): Omit<Check, 'what'> {
   const { before, now } = evidence;
-  const claimed = before === null ? stateWords(now) : before.can ? 'writes go on' : stopWords(before);
-  return { claimed, ...(evidence.writes === 'stop' ? withoutWrites(evidence) : withWrites(evidence)) };
+  const claimed =
+    before === null ? describeCurrentClaim(now) : before.can ? 'writes go on' : describePredictedStop(before);
+  return { claimed, ...(evidence.writes === 'stop' ? judgeStoppedWrites(evidence) : judgeWorkingWrites(evidence)) };
 }
 
-const causeWords: Partial<Record<Cause, string>> = { split: 'split', unknown: 'it is not known' };
-const stateWords = (now: Writability) => (now.can ? 'writes work' : (causeWords[now.cause] ?? 'no writes'));
-const stopWords = ({ maybe }: Extract<Writability, { can: false }>) => (maybe ? 'writes may stop' : 'writes stop');
+const causeTexts: Partial<Record<Cause, string>> = { split: 'split', unknown: 'it is not known' };
+const describeCurrentClaim = (now: Writability) => (now.can ? 'writes work' : (causeTexts[now.cause] ?? 'no writes'));
+const describePredictedStop = ({ maybe }: Extract<Writability, { can: false }>) =>
+  maybe ? 'writes may stop' : 'writes stop';
 
-function withoutWrites({ before, now, pause }: Evidence): Outcome {
+function judgeStoppedWrites({ before, now, pause }: Evidence): Outcome {
   const happened = `no write for ${pause.toFixed(0)} s`;
   if (before?.can === true || (before === null && now.can)) return { happened, result: 'failed' };
   if (now.can) return { happened: `${happened}, but the verdict now says that they work`, result: 'failed' };
   return { happened, result: 'passed' };
 }
 
-function withWrites(evidence: Evidence): Outcome {
+function judgeWorkingWrites(evidence: Evidence): Outcome {
   const { before, now, writes, pause, rows } = evidence;
   const isPromised = before?.can === true;
-  const failure = rows === undefined ? null : failureIn(rows, evidence);
+  const failure = rows === undefined ? null : findRowFailure(rows, evidence);
   if (failure !== null) return { happened: failure, result: 'failed' };
-  const works = Math.round(pause) === 0 ? 'writes work' : `writes work after ${pause.toFixed(0)} s`;
-  if (writes === 'late' && isPromised) return { happened: `${works}, later than canary.failover`, result: 'failed' };
-  // The verdict was right not to promise this loss.
+  const worksText = Math.round(pause) === 0 ? 'writes work' : `writes work after ${pause.toFixed(0)} s`;
+  if (writes === 'late' && isPromised)
+    return { happened: `${worksText}, later than canary.failover`, result: 'failed' };
+  // Writes were lost, but the headline had not promised to survive this fault, so it was right.
   if (rows !== undefined && (rows.lost ?? 0) > 0)
     return { happened: lostWords(rows.lost ?? 0), result: before === null ? 'warning' : 'passed' };
-  if (!now.can && now.cause === 'split') return inSplit(works, rows?.lacking ?? []);
-  if (before?.can === false && before.maybe !== true) return { happened: works, result: 'warning' };
-  if (now.can || now.maybe === true) return { happened: works, result: 'passed' };
-  return { happened: isPromised ? `${works}, but the verdict now says that they do not` : works, result: 'warning' };
+  if (!now.can && now.cause === 'split') return judgeSplitBrain(worksText, rows?.lacking ?? []);
+  if (before?.can === false && before.maybe !== true) return { happened: worksText, result: 'warning' };
+  if (now.can || now.maybe === true) return { happened: worksText, result: 'passed' };
+  return {
+    happened: isPromised ? `${worksText}, but the verdict now says that they do not` : worksText,
+    result: 'warning',
+  };
 }
 
-function failureIn({ stored, lacking, lost }: Rows, { before, now }: Evidence): string | null {
+function findRowFailure({ stored, lacking, lost }: Rows, { before, now }: Evidence): string | null {
   if (!stored) return 'a write was acknowledged, but no node has it';
   if (before?.can === true && lost !== null && lost > 0) return lostWords(lost);
   if (!now.can) return null;
@@ -70,14 +83,14 @@ function failureIn({ stored, lacking, lost }: Rows, { before, now }: Evidence): 
   return lacking.length === 0 ? null : `${lackWords(lacking)}, although the verdict counts on every copy`;
 }
 
-function inSplit(works: string, lacking: readonly string[]): Outcome {
-  if (lacking.length > 0) return { happened: `${works}; split: ${lackWords(lacking)}`, result: 'passed' };
-  return { happened: `${works}, and reach all sides of the split`, result: 'warning' };
+function judgeSplitBrain(worksText: string, lacking: readonly string[]): Outcome {
+  if (lacking.length > 0) return { happened: `${worksText}; split: ${lackWords(lacking)}`, result: 'passed' };
+  return { happened: `${worksText}, and reach all sides of the split`, result: 'warning' };
 }
 
-/** E.g. `node-3 lacks a write`. */
+/** Describes the nodes that are missing a write, e.g. `node-3 lacks a write`. */
 export const lackWords = (nodes: readonly string[]): string =>
   `${listed(nodes)} ${plural(nodes.length, 'lacks', 'lack')} a write`;
 
-/** E.g. `2 earlier writes are gone`. */
+/** Describes a number of lost writes, e.g. `2 earlier writes are gone`. */
 export const lostWords = (count: number): string => `${count} earlier ${plural(count, 'write is', 'writes are')} gone`;

@@ -7,120 +7,133 @@ import type { Check } from '../report.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { headlineWords, tryFaults, tryLoss, writtenLab } from './faults.ts';
 
-/** A state of a lab in which the verdict is put to the test. */
+/** A state of a lab, healthy or degraded, in which a recipe test verifies the headline by killing nodes. */
 export interface State {
   readonly shape: Shape;
   /**
-   * Names what was really done, e.g. `pause`, because a status that lies shows different states as the same. Empty for
-   * a healthy lab.
+   * Names the fault that was really injected, e.g. `pause`, because a faulty status script can show different states as
+   * the same. Empty for a healthy lab.
    */
   readonly fault: string;
-  /** Brings a healthy lab into this state, and reports what happens on the way. */
-  reach?(trying: Trying, client: CanaryClient): Promise<unknown>;
-  /** Only a new lab can be brought into it again. */
+  /** Brings a healthy lab into this state, and reports checks on the way. */
+  reach?(context: Trying, client: CanaryClient): Promise<unknown>;
+  /** Set if the state cannot be undone, so that each round needs a new lab. */
   readonly lasts?: true;
 }
 
 /** Nodes that are killed together. */
-interface Round {
-  /** The same each time that the state is reached, whichever nodes have the roles then. */
+interface KillRound {
+  /** Identifies the round each time that the state is reached, whichever nodes have the roles then. */
   readonly label: string;
   readonly nodes: readonly string[];
 }
 
 /**
- * The leader, each kind of follower, and for a margin of k, k and k + 1 nodes, beginning with the leader and those that
- * could succeed it.
+ * Returns the kills that test a headline: the leader, one follower of each kind, and, if the headline says that the lab
+ * can lose k nodes (`margin`), k and k + 1 nodes at once. Those begin with the leader and its possible successors.
  */
-export function roundsIn(roles: Roles, margin: number): readonly Round[] {
+export function roundsIn(roles: Roles, margin: number): readonly KillRound[] {
   const { leader, followers } = roles;
-  const all = leader === null ? followers : [leader, ...followers];
-  const kinds = new Map(followers.toReversed().map((node) => [roles.keyOf([node]), node]));
+  const workingNodes = leader === null ? followers : [leader, ...followers];
+  const followerByKind = new Map(followers.toReversed().map((node) => [roles.keyOf([node]), node]));
   return [
     ...(leader === null ? [] : [{ label: 'leader', nodes: [leader] }]),
-    ...[...kinds].map(([label, node]) => ({ label, nodes: [node] })),
+    ...[...followerByKind].map(([label, node]) => ({ label, nodes: [node] })),
     ...[margin, margin + 1]
-      .filter((count) => count > 1 && count <= all.length)
-      .map((count) => ({ label: `${count} nodes`, nodes: all.slice(0, count) })),
+      .filter((count) => count > 1 && count <= workingNodes.length)
+      .map((count) => ({ label: `${count} nodes`, nodes: workingNodes.slice(0, count) })),
   ];
 }
 
 /**
- * The same for kills that prove the same. A promise is tested again in each state. That writes stop only depends on the
- * nodes that are left, not on how the others were lost.
+ * Returns a key that is equal for kills that prove the same thing, so that duplicates are skipped. A promise that
+ * writes survive is tested again in each state. A prediction that they stop depends only on the remaining nodes, not on
+ * how the others were lost.
  */
 export function keyOfKill({ shape, fault, lasts }: State, client: CanaryClient, nodes: readonly string[]): string {
   const { lab, roles } = client;
-  const left = roles.keyOf(lab.usable.filter((node) => !nodes.includes(node)));
+  const survivorsKey = roles.keyOf(lab.usable.filter((node) => !nodes.includes(node)));
   const isPromised = canWrite(lab.view, nodes).can;
-  return JSON.stringify(isPromised ? [shape, left, fault, roles.keyOf(nodes)] : [shape, left, lasts ? fault : '']);
+  return JSON.stringify(
+    isPromised ? [shape, survivorsKey, fault, roles.keyOf(nodes)] : [shape, survivorsKey, lasts ? fault : ''],
+  );
 }
 
 /**
- * Reaches a state, and kills nodes in it. It is reached again for each round. The first failure ends it, and leaves the
- * lab as it is.
+ * Verifies the headline in a state: for each kill round, it reaches the state, kills the nodes, compares the writes
+ * with the headline, and recovers. The first failure ends it, and leaves the lab as it is.
  */
-export async function tryRounds(given: Trying, state: State): Promise<void> {
+export async function tryRounds(baseContext: Trying, state: State): Promise<void> {
   let hasFailed = false;
   const reported = new Set<string>();
   const report = (check: Check) => {
     hasFailed ||= check.result === 'failed';
     reported.add(check.claimed + check.happened);
-    given.report(check);
+    baseContext.report(check);
   };
-  const trying = { ...given, report };
-  // The way to the state is only news if it differs from the first time.
-  const isNews = ({ result, claimed, happened }: Check) => result !== 'passed' && !reported.has(claimed + happened);
-  const again = { ...given, report: (check: Check) => (isNews(check) ? report(check) : undefined) };
-  const done = new Set<string>();
+  const context = { ...baseContext, report };
+  // The state is reached again for each round. Only report problems on the way that have not been reported before.
+  const isNewFinding = ({ result, claimed, happened }: Check) =>
+    result !== 'passed' && !reported.has(claimed + happened);
+  const repeatContext = { ...baseContext, report: (check: Check) => (isNewFinding(check) ? report(check) : undefined) };
+  const doneLabels = new Set<string>();
   for (let isLast = false; !isLast;) {
-    const client = await writtenLab(trying, state.shape);
-    await tryFaults(trying, client, async () => {
-      await state.reach?.(done.size === 0 ? trying : again, client);
-      await awaitClaim(trying, state, client);
-      const [round, next] = openRounds(trying, state, client, done);
+    const client = await writtenLab(context, state.shape);
+    await tryFaults(context, client, async () => {
+      await state.reach?.(doneLabels.size === 0 ? context : repeatContext, client);
+      await awaitStableHeadline(context, state, client);
+      const [round, next] = listRemainingRounds(context, state, client, doneLabels);
       isLast = next === undefined;
       if (round !== undefined) {
-        done.add(round.label);
-        trying.tried.set(keyOfKill(state, client, round.nodes), trying.id);
-        await tryLoss(trying, client, 'kill', round.nodes);
+        doneLabels.add(round.label);
+        context.tried.set(keyOfKill(state, client, round.nodes), context.id);
+        await tryLoss(context, client, 'kill', round.nodes);
       }
       return !hasFailed && state.lasts !== true;
     });
     if (hasFailed) return;
-    if (state.lasts) await trying.bench.discard();
+    if (state.lasts) await context.bench.discard();
   }
 }
 
 /**
- * Waits for a verdict that is steady and known. Without one no kill proves anything, which must not look like a pass.
+ * Waits for a stable, known headline, and reports a check on timeout. Without such a headline no kill proves anything,
+ * which must not look like a pass.
  */
-async function awaitClaim({ report }: Trying, state: State, { lab, timeout }: CanaryClient): Promise<void> {
+async function awaitStableHeadline({ report }: Trying, state: State, { lab, timeout }: CanaryClient): Promise<void> {
   const isHealthy = state.reach === undefined;
-  const isClaim = () => {
-    const now = canWrite(lab.view, []);
-    return lab.isSteady && (now.can || (!isHealthy && now.cause !== 'unknown'));
+  const isStableAndKnown = () => {
+    const writability = canWrite(lab.view, []);
+    return lab.isSteady && (writability.can || (!isHealthy && writability.cause !== 'unknown'));
   };
-  if (await lab.until(timeout, isClaim)) return;
+  if (await lab.until(timeout, isStableAndKnown)) return;
   const happened = lab.isSteady ? headlineWords(lab) : `it keeps changing, now ${headlineWords(lab)}`;
   report({ what: 'read the verdict', claimed: 'it is steady', happened, result: isHealthy ? 'failed' : 'warning' });
 }
 
-/** The rounds that are still to do. Reports those that are left out, and adds them to `done`. */
-function openRounds(trying: Trying, state: State, client: CanaryClient, done: Set<string>): readonly Round[] {
+/**
+ * Returns the rounds that are still to do. Rounds that are skipped (duplicates, or slow ones in a quick run) are
+ * reported and added to `doneLabels`.
+ */
+function listRemainingRounds(
+  context: Trying,
+  state: State,
+  client: CanaryClient,
+  doneLabels: Set<string>,
+): readonly KillRound[] {
   const { lab, roles } = client;
   if (!canWrite(lab.view, []).can) return [];
   return roundsIn(roles, lab.verdict.margin).filter(({ label, nodes }) => {
-    // The client needs a node.
-    if (done.has(label) || lab.members.length <= nodes.length) return false;
+    // Never kill all members, because the client needs a node to run on.
+    if (doneLabels.has(label) || lab.members.length <= nodes.length) return false;
     const isPromised = canWrite(lab.view, nodes).can;
-    const same = trying.tried.get(keyOfKill(state, client, nodes));
-    if (same === undefined && (isPromised || !trying.quick)) return true;
-    done.add(label);
-    trying.report({
+    const duplicateCaseId = context.tried.get(keyOfKill(state, client, nodes));
+    if (duplicateCaseId === undefined && (isPromised || !context.quick)) return true;
+    doneLabels.add(label);
+    context.report({
       what: `kill ${listed(nodes.map((node) => roles.named(node)))}`,
       claimed: isPromised ? 'writes go on' : 'writes stop',
-      happened: same === undefined ? 'not in a quick run' : `see ${same}`,
+      happened: duplicateCaseId === undefined ? 'not in a quick run' : `see ${duplicateCaseId}`,
       result: 'skipped',
     });
     return false;

@@ -4,24 +4,24 @@ import type { TestedLab } from '../../scripted/tested-lab.ts';
 import { type Check } from '../report.ts';
 import { lastLines } from '../../scripted/last-lines.ts';
 
-/** Milliseconds after which a status counts as unknown. */
-const statusTimeout = 3000;
+/** The time after which a status counts as unknown. */
+const statusTimeoutMs = 3000;
 
-/** One run of a status script. */
+/** The result of one run of a recipe's status script. */
 export interface StatusRun {
-  /** Null if it has printed no valid line. */
+  /** The role that the script printed. Null if it printed no valid line. */
   readonly role: string | null;
-  /** E.g. `role leader`, or why there is no valid line. */
+  /** The result for a check, e.g. `role leader`, or why there is no valid line. */
   readonly words: string;
-  /** The fields that its kind of database has no use for. */
+  /** The printed fields that this kind of database does not use. */
   readonly ignored: readonly string[];
   readonly stdout: readonly string[];
   readonly stderr: readonly string[];
 }
 
 /**
- * Runs the status script of a database on a node. One that takes too long gets a second chance, since the machine can
- * be busy.
+ * Runs the status script of a database on a node, and parses its output. After a timeout it tries once more, since the
+ * machine can be busy.
  */
 export async function runStatus(
   lab: TestedLab,
@@ -29,33 +29,36 @@ export async function runStatus(
   node: string,
 ): Promise<StatusRun> {
   const { status = '', user = null } = database;
-  const run = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeout);
+  const run = () => lab.run(node, { text: status, user, kind: 'node' }, statusTimeoutMs);
   const first = await run();
   const { exitCode, stdout, stderr, timedOut } = first.timedOut ? await run() : first;
   const printed = { ignored: [], stdout: lastLines(stdout), stderr: lastLines(stderr) };
-  if (timedOut) return { role: null, words: `no line within ${statusTimeout / 1000} s`, ...printed };
+  if (timedOut) return { role: null, words: `no line within ${statusTimeoutMs / 1000} s`, ...printed };
   if (exitCode !== 0) return { role: null, words: `exit code ${exitCode}`, ...printed };
-  const read = readStatusLine(stdout);
-  if ('problem' in read) return { role: null, words: `it ${read.problem}`, ...printed };
+  const parsed = readStatusLine(stdout);
+  if ('problem' in parsed) return { role: null, words: `it ${parsed.problem}`, ...printed };
   return {
-    role: read.status.role,
-    words: `role ${read.status.role}`,
+    role: parsed.status.role,
+    words: `role ${parsed.status.role}`,
     ...printed,
-    ignored: ignoredFields(database, read.status),
+    ignored: ignoredFields(database, parsed.status),
   };
 }
 
-/** What a status script has printed, for the details of a check. */
+/** Returns a status script's output as lines, for the details of a check. */
 export const statusDetails = ({ stdout, stderr }: StatusRun): readonly string[] => [
   ...stdout.map((line) => `stdout: ${line}`),
   ...stderr.map((line) => `stderr: ${line}`),
 ];
 
-/** The nodes with a server whose state is not known. */
+/** Returns the nodes with a server whose state is unknown. */
 export const silentServers = ({ view }: TestedLab): readonly string[] =>
   view.databases.flatMap(({ replicas }) => replicas.filter(({ kind }) => kind === 'unknown').map(({ node }) => node));
 
-/** A warning for each database whose status script fails on a running node now. It has to work in a broken lab, too. */
+/**
+ * Returns a warning check for each database whose status script currently fails on a running node, since the script has
+ * to work in a broken lab too.
+ */
 export async function silentStatuses(
   recipe: Tested,
   lab: TestedLab,
@@ -65,11 +68,13 @@ export async function silentStatuses(
   for (const database of recipe.databases.filter(({ status }) => status !== undefined)) {
     const { replicas = [] } = lab.view.databases.find(({ id }) => id === database.id) ?? {};
     const isRunning = (node: string) => lab.view.nodes.some(({ name, state }) => name === node && state === 'running');
-    const silent = replicas.find(({ kind, node }) => kind === 'unknown' && isRunning(node) && !except.includes(node));
-    if (silent === undefined) continue;
-    const run = await runStatus(lab, database, silent.node);
+    const unresponsive = replicas.find(
+      ({ kind, node }) => kind === 'unknown' && isRunning(node) && !except.includes(node),
+    );
+    if (unresponsive === undefined) continue;
+    const run = await runStatus(lab, database, unresponsive.node);
     if (run.role !== null) continue;
-    const what = `status of ${database.id} on ${silent.node}`;
+    const what = `status of ${database.id} on ${unresponsive.node}`;
     checks.push({ what, claimed: 'a valid line', happened: run.words, result: 'warning', details: statusDetails(run) });
   }
   return checks;

@@ -6,65 +6,71 @@ import { writesWork } from '../../checks/writes-work.ts';
 import type { CanaryClient } from '../../scripted/canary-client.ts';
 import { Writes } from '../../scripted/writes.ts';
 
-/** Milliseconds between two writes, while they are expected to work and while they are not. */
-const paces = { expected: 500, unexpected: 1000 } as const;
+/** The interval between two writes, while they are expected to work and while they are not. */
+const writeIntervalsMs = { expected: 500, unexpected: 1000 } as const;
 
-/** Milliseconds after `failover` in which the verdict can still catch up with the writes, or they with it. */
-const grace = 10_000;
+/** The time after the recipe's `failover` in which the headline can still catch up with the writes, or they with it. */
+const catchUpGraceMs = 10_000;
 
-/** What clients saw after a fault. */
+/** What the clients of a recipe test observed after a fault. */
 export interface Watched {
-  /** `late`: only after `failover`. */
+  /** Whether writes work. `late`: they work, but only after the recipe's `failover` time. */
   readonly writes: 'work' | 'late' | 'stop';
-  /** The longest time without an acknowledged write. */
+  /** The longest time without an acknowledged write, in seconds. */
   readonly pause: number;
-  /** The last write that was acknowledged. */
+  /** The number of the last acknowledged write, or null. */
   readonly last: number | null;
-  /** The lab at the end. */
+  /** The lab's view at the end. */
   readonly view: LabView;
 }
 
 /**
- * Writes from each usable node in turn, until it is clear whether that works. That takes all of `failover` if it does
- * not.
- * @param mayStopLater a server can go on for a while after it has lost its quorum, so only writes in the last third of
- *   `failover` count
+ * Writes from each usable node in turn after a fault, until it is clear whether writes work. If they do not, that takes
+ * the recipe's whole `failover` time.
+ * @param mayStopLater a server can continue for a while after it has lost its quorum, so only writes in the last third
+ *   of `failover` count
  * @throws LabError 'cancelled' | 'engine/*'
  */
 export async function watchWrites(client: CanaryClient, mayStopLater: boolean): Promise<Watched> {
   const { lab, failover } = client;
   client.lastFailure = [];
-  const since = Date.now();
-  const lastThird = since + (failover * 2) / 3;
+  const startedAt = Date.now();
+  const lastThirdAt = startedAt + (failover * 2) / 3;
   const writes = new Writes(client);
   const acknowledged = (from: Millis, to = Number.POSITIVE_INFINITY) =>
     writes.history.acknowledged().filter(({ endedAt }) => endedAt >= from && endedAt <= to);
-  const work = () => writesWork(writes.history, since, Date.now());
-  /** The verdict is steady and known, and says what the writes show. In a split, some writes work. */
-  const agrees = (doWork: boolean) => {
-    const now = canWrite(lab.view, []);
-    if (!lab.isSteady || now.can) return lab.isSteady && doWork;
-    return now.cause === 'split' || (now.cause !== 'unknown' && !doWork);
+  const areWorking = () => writesWork(writes.history, startedAt, Date.now());
+  /**
+   * Whether the headline is stable and known, and says what the writes show. A split brain agrees with either result,
+   * since some writes work.
+   */
+  const headlineAgrees = (doWork: boolean) => {
+    const writability = canWrite(lab.view, []);
+    if (!lab.isSteady || writability.can) return lab.isSteady && doWork;
+    return writability.cause === 'split' || (writability.cause !== 'unknown' && !doWork);
   };
-  const writeUntil = (limit: number, isMet: () => boolean) =>
-    lab.until(limit, () => {
-      writes.keepUp(canWrite(lab.view, []).can || work() ? paces.expected : paces.unexpected);
+  const writeUntil = (timeoutMs: number, isMet: () => boolean) =>
+    lab.until(timeoutMs, () => {
+      writes.keepUp(
+        canWrite(lab.view, []).can || areWorking() ? writeIntervalsMs.expected : writeIntervalsMs.unexpected,
+      );
       return isMet();
     });
   try {
-    const isClear = await writeUntil(
+    const isConclusive = await writeUntil(
       failover,
-      () => (!mayStopLater || Date.now() >= lastThird) && work() && agrees(true),
+      () => (!mayStopLater || Date.now() >= lastThirdAt) && areWorking() && headlineAgrees(true),
     );
-    const deadline = Date.now();
+    const deadlineAt = Date.now();
     // Writes that have only just begun need some more time to count as working.
-    const areStarting = () => !work() && acknowledged(Date.now() - shortestPause(writes.history)).length > 0;
-    if (!isClear) await writeUntil(grace * lab.factor, () => !areStarting() && agrees(work()));
-    const hasBegunInTime = acknowledged(lastThird, deadline).length > 0;
+    const areStarting = () => !areWorking() && acknowledged(Date.now() - shortestPause(writes.history)).length > 0;
+    if (!isConclusive)
+      await writeUntil(catchUpGraceMs * lab.factor, () => !areStarting() && headlineAgrees(areWorking()));
+    const hasBegunInTime = acknowledged(lastThirdAt, deadlineAt).length > 0;
     return {
-      writes: isClear ? 'work' : !work() ? 'stop' : hasBegunInTime ? 'work' : 'late',
-      pause: secondsWithoutWrites(writes.history, since, Date.now()),
-      last: acknowledged(since).at(-1)?.n ?? null,
+      writes: isConclusive ? 'work' : !areWorking() ? 'stop' : hasBegunInTime ? 'work' : 'late',
+      pause: secondsWithoutWrites(writes.history, startedAt, Date.now()),
+      last: acknowledged(startedAt).at(-1)?.n ?? null,
       view: lab.view,
     };
   } finally {
