@@ -8,8 +8,8 @@ import { tallyOf } from '../verdict/quorum.ts';
 import { takesOut, type Remedy } from '../verdict/remedy.ts';
 
 /**
- * What a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if it is safe.
- * A safe action can still be refused by the guard, which compares the copies.
+ * Describes what a repair can cost in this lab, in whole sentences: a second primary, or acknowledged writes. Null if
+ * it is safe. A safe action can still be refused by the guard, which compares the replicas.
  */
 export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo[]): string | null {
   if ('caution' in remedy && remedy.caution !== undefined) return remedy.caution;
@@ -23,38 +23,40 @@ export function costOf(lab: Judged, remedy: Remedy, actions: readonly ActionInfo
     const forecast = promotionForecast(lab.databases, { node, promotes, settings, far });
     if (forecast?.split != null) return forecast.split;
     if (forecast !== null && forecast.leftBehind.length > 0)
-      return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => rankOf(one, node)))].join(' ');
+      return [...forecast.leftBehind, ...new Set(lab.databases.flatMap((one) => describeLag(one, node)))].join(' ');
   }
   const lost = loses === undefined ? null : `What is lost: ${loses}`;
   if (String(settings['force']) === 'true') return lost ?? 'It goes on even if that erases acknowledged writes.';
   if (repairs === 'old primary' && lab.databases.some((one) => tallyOf(one).state === 'split'))
     return `It is refused if ${node ?? 'the node'} has data of its own. Writes of Keep writing that only it has are lost.`;
-  // An old primary is compared first, and comes back only if nothing is lost.
+  // An old primary is compared first, and only rejoins if nothing is lost.
   return remedy.backAs !== undefined || repairs === 'old primary' ? null : lost;
 }
 
-/** How a copy compares with the others, in a sentence. None unless the product has compared them. */
-function rankOf(database: DatabaseView, node: string): readonly string[] {
+/**
+ * Says in a sentence how up to date a replica is relative to the others. Empty unless the product has compared them.
+ */
+function describeLag(database: DatabaseView, node: string): readonly string[] {
   const compared = database.replicas.filter(({ answers, sync }) => answers && sync?.lacks !== undefined);
-  const lacks = compared.find((one) => one.node === node)?.sync?.lacks;
+  const lagBytes = compared.find((one) => one.node === node)?.sync?.lacks;
   const best = compared.filter(({ sync }) => sync?.lacks === 0).map((one) => one.node);
-  if (lacks === undefined || best.length === 0) return [];
-  if (lacks > 0) return [`${node} is ${logSize(lacks)} behind ${listed(best)}.`];
+  if (lagBytes === undefined || best.length === 0) return [];
+  if (lagBytes > 0) return [`${node} is ${logSize(lagBytes)} behind ${listed(best)}.`];
   if (best.length > 1) return [`${listed(best)} are equally up to date.`];
   return [`${node} is the most up-to-date ${copyWords(database).backup}.`];
 }
 
 /**
- * The promotion that an operator considers when the primary is beyond a cut. No warning advises it, since it splits the
- * lab.
+ * Returns the promotion that an administrator might consider when a standby is cut off from the primary. No warning
+ * advises it, since it causes split brain.
  */
 export function promotionsBeyondCut({ databases }: Judged, actions: readonly ActionInfo[]): readonly Remedy[] {
   const action = actions.find(({ promotes }) => promotes !== undefined)?.id;
   const database = databases.find((one) => !hasVotes(one) && one.promotedBy === undefined);
   const [leader, another] = database === undefined ? [] : tallyOf(database).leaders;
   if (action === undefined || database === undefined || leader === undefined || another !== undefined) return [];
-  const beyond = database.replicas.find(
+  const cutOffStandby = database.replicas.find(
     (one) => one.answers && one.leads === false && isCutFrom(one, leader) && !isCutOffAlone(database, one.node),
   );
-  return beyond === undefined ? [] : [{ do: 'action', action, node: beyond.node }];
+  return cutOffStandby === undefined ? [] : [{ do: 'action', action, node: cutOffStandby.node }];
 }

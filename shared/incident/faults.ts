@@ -15,14 +15,14 @@ import { beginningOf, timeOf, withoutRelinking } from './beginnings.ts';
 import { firstSentence, stateOf } from './warning-words.ts';
 
 /**
- * Something that is wrong with a lab, and does not follow from anything else that is known. Quorate may have made it,
- * or anybody else.
+ * A root cause of an incident: something that is wrong with a lab, and does not follow from anything else that is
+ * known. Quorate may have caused it, or anybody else.
  */
 export interface Fault {
-  /** The same for as long as it lasts. */
+  /** Identifies the fault for as long as it lasts. */
   readonly key: string;
   readonly kind: 'node' | 'links' | 'warning';
-  /** Those that it is about. Empty for links, and for a whole database. */
+  /** The affected nodes. Empty for links, and for a whole database. */
   readonly nodes: readonly string[];
   /** What is wrong now, e.g. `node-1 is down`. */
   readonly state: string;
@@ -36,15 +36,15 @@ export interface Fault {
 
 /** The faults of a lab, and the warnings that follow from them. */
 export interface Faults {
-  /** Oldest first. The number of a fault is its place, counted from 1. */
+  /** Oldest first. A fault's number is its position, counted from 1. */
   readonly faults: readonly Fault[];
   readonly effects: readonly Warning[];
 }
 
-type Lab = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
+type FaultInput = Pick<LabView, 'nodes' | 'networks' | 'databases' | 'warnings' | 'saving' | 'at'>;
 
-/** Warnings that any fault can bring about. */
-const effects: readonly WarningCode[] = [
+/** The codes of warnings that any fault can cause. */
+const effectCodes: readonly WarningCode[] = [
   'client/refused',
   'client/unreachable',
   'database/commits-wait',
@@ -54,79 +54,94 @@ const effects: readonly WarningCode[] = [
   'lab/at-risk',
 ];
 
-/** Letters that fit in a title. */
-const longestState = 44;
+/** The number of characters that fit in a title. */
+const maxStateLength = 44;
 
-/** With more nodes in the same state, they are one fault. */
-const mostSingle = 3;
+/** If more nodes than this are down, those in the same state are grouped into one fault. */
+const maxUngroupedNodes = 3;
 
-/** Sorts the warnings of a lab into causes and effects. @param events of the lab, oldest first. They only add times */
-export function faultsOf(lab: Lab, events: readonly LabEvent[]): Faults {
-  // The pause of a snapshot is no fault.
+/**
+ * Derives a lab's faults from its nodes, links and warnings, and separates them from the warnings that are only their
+ * effects.
+ * @param events the lab's events, oldest first. They only supply times
+ */
+export function faultsOf(lab: FaultInput, events: readonly LabEvent[]): Faults {
+  // A snapshot pauses the nodes, which is no fault.
   const nodes = lab.saving === undefined ? lab.nodes : (lab.saving.before?.nodes ?? []);
   const past = events.filter((event) => timeOf(event) <= lab.at);
-  const ofNodes = nodeFaults(nodes, lab.warnings, (name) => {
+  const faultsOfNodes = nodeFaults(nodes, lab.warnings, (name) => {
     const cut = past.findLast(
       ({ type, action, actor_name }) => type === 'node' && action === 'cut' && actor_name === name,
     );
     return cut === undefined ? null : timeOf(cut);
   });
-  const ofLinks = linkFaults(lab, past);
-  const known = [...ofNodes, ...ofLinks];
-  const away = ofNodes.flatMap((fault) => fault.nodes);
-  const rest = lab.warnings.filter(
+  const faultsOfLinks = linkFaults(lab, past);
+  const known = [...faultsOfNodes, ...faultsOfLinks];
+  const downNodes = faultsOfNodes.flatMap((fault) => fault.nodes);
+  const remaining = lab.warnings.filter(
     (warning) => warning.code !== 'node/away' && !known.some(({ causes }) => causes.includes(warning)),
   );
-  const isOfAway = ({ node, peers = [] }: Warning) => [node ?? '', ...peers].some((one) => away.includes(one));
+  const isAboutDownNode = ({ node, peers = [] }: Warning) =>
+    [node ?? '', ...peers].some((one) => downNodes.includes(one));
   const isStoppedByManager = ({ code }: Warning) => code === 'replica/stopped' && lab.databases.some(stopsAllServers);
-  const followsKnown = (warning: Warning) =>
+  // Split brain and disk faults are always faults of their own.
+  const isEffectOfKnownFault = (warning: Warning) =>
     !['database/split', 'disk/fault'].includes(warning.code) &&
-    (isOfAway(warning) || (known.length > 0 && (isSymptom(warning) || isStoppedByManager(warning))));
-  const candidates = rest.filter((warning) => !followsKnown(warning));
+    (isAboutDownNode(warning) || (known.length > 0 && (isSymptom(warning) || isStoppedByManager(warning))));
+  const candidates = remaining.filter((warning) => !isEffectOfKnownFault(warning));
   const roots = rootCauses(candidates, known.length > 0);
   return {
     faults: [...known, ...warningFaults(roots, lab, past)].toSorted(
       (a, b) => (a.at ?? Infinity) - (b.at ?? Infinity) || 0,
     ),
-    effects: rest.filter((warning) => !roots.includes(warning)),
+    effects: remaining.filter((warning) => !roots.includes(warning)),
   };
 }
 
 /**
- * Whether this is the group of a cluster manager that has lost its quorum, and therefore stops the servers that it
- * runs.
+ * Whether this is the membership of a cluster manager (Pacemaker) that has lost its quorum, and therefore stops the
+ * servers that it runs.
  */
 const stopsAllServers = (group: DatabaseView): boolean =>
   group.traits.needsAllLinks === true && group.withoutQuorum === undefined && tallyOf(group).state === 'lost';
 
 /**
- * The warnings that no other one explains.
- * @param hasKnownFault a node is lost or a link is bad, which can explain every effect
+ * Returns the warnings that no other one explains.
+ * @param hasKnownFault a node is lost or a link has a fault, which can explain every effect
  */
 function rootCauses(warnings: readonly Warning[], hasKnownFault: boolean): readonly Warning[] {
-  const suspects = warnings.filter(({ code }) => !effects.includes(code));
+  const suspects = warnings.filter(({ code }) => !effectCodes.includes(code));
   const causes = suspects.filter((warning) => !isSymptom(warning));
   if (hasKnownFault) return causes;
   if (causes.length > 0) {
-    // A status script reports the outage of its own server only, so that of a standby does not explain why the primary
-    // refuses.
+    // A status script only reports an outage of its own server, so a standby's outage does not explain why the primary
+    // refuses clients.
     const areOwnOutages = causes.every(({ code }) => code === 'status/outage');
     const isUnexplained = ({ code, node }: Warning) =>
       areOwnOutages && code === 'client/refused' && causes.every((cause) => cause.node !== node);
     return [...warnings.filter(isUnexplained), ...causes];
   }
-  // A repair shows that the cause is known, e.g. a server that does not listen. Its standbys do not reach it either.
-  const closed = warnings.filter(({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0);
-  // If nothing explains them, symptoms are all that is known of a fault, and else the effects are.
-  return suspects.length === 0 ? warnings : closed.length > 0 ? closed : suspects;
+  // An unreachable server with a remedy has a known cause, e.g. it does not listen. That also explains why its standbys
+  // do not reach it.
+  const unreachableWithRemedy = warnings.filter(
+    ({ code, remedies = [] }) => code === 'client/unreachable' && remedies.length > 0,
+  );
+  // With no cause known, report the symptoms as the fault, or failing that the effects.
+  return suspects.length === 0 ? warnings : unreachableWithRemedy.length > 0 ? unreachableWithRemedy : suspects;
 }
 
-/** Whether it can also be what another fault has left behind. */
+/** Whether a fault consists only of symptoms and effects, so it may just be left over from another fault. */
 export const isAftermath = ({ kind, causes }: Fault): boolean =>
-  kind === 'warning' && causes.every((warning) => isSymptom(warning) || effects.includes(warning.code));
+  kind === 'warning' && causes.every((warning) => isSymptom(warning) || effectCodes.includes(warning.code));
 
-/** What is wrong with a member, as a state and as an event, for one node and for several. Null if nothing is. */
-function nodeWords({ state, cut, outside, ended }: NodeView, count = 1): Pick<Fault, 'state' | 'happened'> | null {
+/**
+ * Describes what is wrong with a member, as a state (`is paused`) and as an event (`was paused`), for `count` nodes.
+ * Null if nothing is.
+ */
+function describeNodeFault(
+  { state, cut, outside, ended }: NodeView,
+  count = 1,
+): Pick<Fault, 'state' | 'happened'> | null {
   const [is, was] = [plural(count, 'is', 'are'), plural(count, 'was', 'were')];
   if (outside === true) return null;
   if (state === 'paused') return { state: `${is} paused`, happened: `${was} paused` };
@@ -146,11 +161,13 @@ function nodeFaults(
   warnings: readonly Warning[],
   cutAt: (node: string) => Millis | null,
 ): readonly Fault[] {
-  const away = nodes.filter((node) => nodeWords(node) !== null);
-  const groups = groupsOf(away, (node) => (away.length > mostSingle ? (nodeWords(node)?.happened ?? '') : node.name));
+  const downNodes = nodes.filter((node) => describeNodeFault(node) !== null);
+  const groups = groupBy(downNodes, (node) =>
+    downNodes.length > maxUngroupedNodes ? (describeNodeFault(node)?.happened ?? '') : node.name,
+  );
   return groups.flatMap(([first, ...others]): readonly Fault[] => {
     const names = [first, ...others].map(({ name }) => name);
-    const words = nodeWords(first, names.length);
+    const words = describeNodeFault(first, names.length);
     if (words === null) return [];
     return [
       {
@@ -166,18 +183,18 @@ function nodeFaults(
   });
 }
 
-function linkFaults(lab: Lab, events: readonly LabEvent[]): readonly Fault[] {
+function linkFaults(lab: FaultInput, events: readonly LabEvent[]): readonly Fault[] {
   const warnings = lab.warnings.filter(({ code }) => code === 'link/cut' || code === 'link/slow');
   if (warnings.length === 0) return [];
   const change = withoutRelinking(events).findLast(({ type, action }) => type === 'link' && action === 'change');
-  const shape = warnings.filter(({ code }) => code === 'link/cut').length === 1 ? shapeOf(lab) : null;
+  const shape = warnings.filter(({ code }) => code === 'link/cut').length === 1 ? describeCutTopology(lab) : null;
   return warnings.map((warning, index) => {
     const [isCut, message] = [warning.code === 'link/cut', warning.message.replace(/\.$/, '')];
     return {
       key: `links ${index}`,
       kind: 'links',
       nodes: [],
-      state: message.length < longestState ? message : isCut ? 'Links are cut' : 'Links are bad',
+      state: message.length < maxStateLength ? message : isCut ? 'Links are cut' : 'Links are bad',
       happened: (isCut ? shape : null) ?? message,
       at: beginningOf(change, events),
       causes: [warning],
@@ -185,8 +202,11 @@ function linkFaults(lab: Lab, events: readonly LabEvent[]): readonly Fault[] {
   });
 }
 
-/** The name of cuts whose list would not show what they are. Null for two plain sides, and for single links. */
-function shapeOf(lab: Lab): string | null {
+/**
+ * Names the topology of a ring or a complex partition, which a list of cuts would not convey. Null for two plain sides,
+ * and for single links.
+ */
+function describeCutTopology(lab: FaultInput): string | null {
   const overview = overviewOf(lab);
   const { sides, ring, others } = overview;
   if (ring !== undefined) return `Links were cut to a ring of ${ring.length} nodes`;
@@ -194,33 +214,34 @@ function shapeOf(lab: Lab): string | null {
   return sides.groups.length > 2 || sides.bridges.length > 0 ? summaryOf({ ...overview, others: [] }) : null;
 }
 
-/** The warnings about one node are one fault, e.g. a full disk for each of its databases. */
+/** Groups the warnings about one node into one fault, e.g. a full disk that each of its databases reports. */
 function warningFaults(
   warnings: readonly Warning[],
-  { databases }: Lab,
+  { databases }: FaultInput,
   events: readonly LabEvent[],
 ): readonly Fault[] {
-  const keyOf = ({ node, code }: Warning) => `warning ${node ?? code}`;
-  return groupsOf(warnings, keyOf).map((causes) => {
+  const getKey = ({ node, code }: Warning) => `warning ${node ?? code}`;
+  return groupBy(warnings, getKey).map((causes) => {
     const [first] = causes;
     const { node, code } = first;
     const database = databases.find(({ id }) => id === first.database);
     const [state, sentence] = [stateOf(first, databases), firstSentence(first)];
     const vague = `${node ?? database?.short ?? 'The lab'} has a problem`;
     return {
-      key: keyOf(first),
+      key: getKey(first),
       kind: 'warning',
       nodes: node === undefined ? [] : [node],
-      state: state ?? (sentence.length <= longestState ? sentence : vague),
+      state: state ?? (sentence.length <= maxStateLength ? sentence : vague),
       happened: state ?? sentence,
       at: null,
       causes,
-      ...(code === 'database/split' && database !== undefined && splitOf(database, events)),
+      ...(code === 'database/split' && database !== undefined && describeSplit(database, events)),
     };
   });
 }
 
-function splitOf(database: DatabaseView, events: readonly LabEvent[]): Pick<Fault, 'happened' | 'at'> {
+/** Says which node became the second primary of a split brain, and when, if the events show that. */
+function describeSplit(database: DatabaseView, events: readonly LabEvent[]): Pick<Fault, 'happened' | 'at'> {
   const { leaders } = tallyOf(database);
   const words = copyWords(database);
   const event = events.findLast(({ action, actor_id }) => action === 'split' && actor_id === database.id);
@@ -230,13 +251,13 @@ function splitOf(database: DatabaseView, events: readonly LabEvent[]): Pick<Faul
   return { happened: `${listed(added)} became a second ${words.missing}`, at: beginningOf(event, events) };
 }
 
-function groupsOf<T>(all: readonly T[], keyOf: (one: T) => string): readonly (readonly [T, ...T[]])[] {
+function groupBy<T>(items: readonly T[], getKey: (one: T) => string): readonly (readonly [T, ...T[]])[] {
   const groups = new Map<string, [T, ...T[]]>();
-  for (const one of all) if (groups.get(keyOf(one))?.push(one) === undefined) groups.set(keyOf(one), [one]);
+  for (const one of items) if (groups.get(getKey(one))?.push(one) === undefined) groups.set(getKey(one), [one]);
   return [...groups.values()];
 }
 
-/** All faults in one line. */
+/** Summarises all faults in one line. */
 export function faultsTitle(faults: readonly Fault[]): string {
   const [first, second] = faults;
   if (first === undefined) return '';

@@ -7,16 +7,17 @@ import type { Judged, Verdict } from '../verdict/judged.ts';
 import { quorumOf } from '../verdict/quorum.ts';
 
 /**
- * What can still go wrong in a lab that has a fault, a sentence each: for the data first, and then for the next writes.
+ * Lists what can still go wrong in a lab that has a fault, a sentence each: first the risks to the data, then the risk
+ * that writes stop.
  */
 export function risksOf(lab: Judged, { expendable }: Verdict): readonly string[] {
   const data = lab.databases.filter((one) => !hasVotes(one)).flatMap(dataRisks);
-  const needed = lab.nodes
+  const essentialNodes = lab.nodes
     .filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true)
     .map(({ name }) => name)
     .filter((name) => !expendable.includes(name));
-  const isFragile = needed.length > 0 && lab.saving === undefined && canWrite(lab, []).can;
-  return [...new Set(data), ...(isFragile ? [`Writes can stop if ${someNodes(needed, 'or')} fails.`] : [])];
+  const isFragile = essentialNodes.length > 0 && lab.saving === undefined && canWrite(lab, []).can;
+  return [...new Set(data), ...(isFragile ? [`Writes can stop if ${someNodes(essentialNodes, 'or')} fails.`] : [])];
 }
 
 function dataRisks(database: DatabaseView): readonly string[] {

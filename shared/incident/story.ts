@@ -9,63 +9,72 @@ import { faultsOf, isAftermath, type Fault } from './faults.ts';
 import { worstEffect, writeEffectOf } from './write-effect.ts';
 import { isChangedElsewhere } from '../verdict/elsewhere.ts';
 
-/** In ms. A lab that is well for less time has the same incident afterwards. */
+/** A lab must be healthy for this long before its next fault starts a new incident. */
 export const calmFor = 2000;
 
-/** In ms. Servers can report what a fault has left behind this long after the lab seemed well. */
-const aftermathFor = 15_000;
+/** Servers can report the after-effects of a fault this long after the lab seemed healthy. */
+const aftermathMs = 15_000;
 
-/** A flapping lab adds no more than this many faults, and as many headlines. */
-const most = 12;
+/** An incident records at most this many faults, and as many headlines, even if the lab flaps. */
+const maxEntries = 12;
 
-type Told = StoredIncident['faults'];
+type RecordedFaults = StoredIncident['faults'];
 
 const isChanging = (view: LabView): boolean => view.runId !== null || isChangedElsewhere(view);
 
-/** Follows the views of a lab, and tells each of its incidents. */
+/**
+ * Turns the successive views of a lab into incidents. An incident is a period with faults: it records which faults
+ * occurred, and how long each headline was shown.
+ */
 export class Story {
   #incident: StoredIncident | null = null;
   /** The headline that is being timed. Null while the lab is not observed, or has no fault. */
   #shown: { readonly text: string; readonly since: Millis } | null = null;
-  /** The faults of the last view that had some. */
+  /** The keys of the faults in the last view that had any. */
   #keys: readonly string[] = [];
-  /** Those of the last view without a run that are no aftermath, and since when they are the same. */
+  /** The faults of the last view outside a run, without after-effects, and since when they have been the same. */
   #last: { readonly faults: readonly Fault[]; readonly since: Millis } = { faults: [], since: -Infinity };
-  /** The bad links of that view, and when they last became fewer. */
+  /** The faulty links of that view, and when their number last decreased. */
   #links: { readonly all: ReadonlySet<string>; readonly fewerAt: Millis } = { all: new Set(), fewerAt: -Infinity };
-  #wasAway = false;
+  #wasUnobserved = false;
 
-  /** The one that goes on, or the last one. */
+  /** The current incident, or else the last one. */
   get incident(): StoredIncident | null {
     return this.#incident;
   }
 
-  /** @returns the incident that a new one has replaced, if this view shows that */
+  /**
+   * Updates the current incident from a view.
+   * @returns the previous incident, if this view shows that a new one has replaced it before it was repaired
+   */
   see(view: LabView, now: Millis): StoredIncident | null {
-    // A snapshot is no fault, and a lab that is being asked for the first time has no headline yet.
+    // A snapshot is no fault, and a lab has no headline until its initial poll has finished.
     if (view.saving !== undefined || view.unsettled === true) return null;
     const verdict = verdictOf(view, now);
-    const [isOn, isRun] = [this.#incident?.isRepaired === false, isChanging(view)];
-    // The faults of a trial are in its own result. A repair is a run too, and only its end says whether it has worked.
-    if (isRun && (!isOn || this.#wasAway)) return null;
-    this.#time(now);
+    const [isOngoing, isRunActive] = [this.#incident?.isRepaired === false, isChanging(view)];
+    // A run starts no incident, since a trial's faults are in its own result. But a run can be a repair, so an open
+    // incident continues until the run has ended.
+    if (isRunActive && (!isOngoing || this.#wasUnobserved)) return null;
+    this.#accumulateHeadlineTime(now);
     const { faults, effects } = faultsOf(view, []);
-    const isOff = verdict.mark === 'stopped' || view.state === 'incomplete';
-    const isSame = !this.#wasAway || faults.some(({ key }) => this.#keys.includes(key));
-    if (!isSame || (isOff && !isOn)) this.#incident = null;
-    this.#wasAway = false;
-    // A heal goes from node to node, and the cuts that it has not reached yet are no new fault.
-    const isPassing = isRun || (this.#isHealing(view, now) && this.#incident !== null);
-    const isAnother = !isPassing && this.#follow(faults, now);
-    if (isOff && this.#incident === null) return null;
-    if (faults.length === 0 && !isRun) {
+    const isLabOff = verdict.mark === 'stopped' || view.state === 'incomplete';
+    const isSameIncident = !this.#wasUnobserved || faults.some(({ key }) => this.#keys.includes(key));
+    // Forget the incident if its faults are gone after a gap in observation, or it is over and the lab is off.
+    if (!isSameIncident || (isLabOff && !isOngoing)) this.#incident = null;
+    this.#wasUnobserved = false;
+    // Links are healed node by node, and the cuts that remain meanwhile are no new fault.
+    const isTransitional = isRunActive || (this.#isHealing(view, now) && this.#incident !== null);
+    const startsNewIncident = !isTransitional && this.#trackFaults(faults, now);
+    if (isLabOff && this.#incident === null) return null;
+    if (faults.length === 0 && !isRunActive) {
       if (this.#incident !== null) this.#incident = { ...this.#incident, isRepaired: true };
       return null;
     }
     const last = this.#incident;
-    const patience = faults.every(isAftermath) ? aftermathFor : calmFor;
-    const goesOn = last !== null && !isAnother && (!last.isRepaired || now - last.until < patience);
-    const before: StoredIncident = goesOn
+    const reopenWindowMs = faults.every(isAftermath) ? aftermathMs : calmFor;
+    const continuesLast =
+      last !== null && !startsNewIncident && (!last.isRepaired || now - last.until < reopenWindowMs);
+    const before: StoredIncident = continuesLast
       ? last
       : { lab: view.name, at: now, until: now, isRepaired: false, faults: [], headlines: [] };
     const { text } = verdict;
@@ -73,37 +82,40 @@ export class Story {
     const headlines = [...before.headlines, ...(isNew ? [{ text, ground: severityOf(verdict), ms: 0 }] : [])];
     this.#incident = {
       ...before,
-      faults: (isPassing ? before.faults : withFaults(before.faults, faults, effects, now)).slice(0, most),
-      headlines: headlines.slice(0, most),
+      faults: (isTransitional ? before.faults : withFaults(before.faults, faults, effects, now)).slice(0, maxEntries),
+      headlines: headlines.slice(0, maxEntries),
       writes: worstEffect([before.writes, writeEffectOf(view)]),
       until: now,
       isRepaired: false,
     };
     this.#shown = { text, since: now };
     if (faults.length > 0) this.#keys = faults.map(({ key }) => key);
-    return isAnother && last?.isRepaired === false ? { ...last, isReplaced: true } : null;
+    return startsNewIncident && last?.isRepaired === false ? { ...last, isReplaced: true } : null;
   }
 
-  /** Nobody observes the lab from now on. */
+  /** Records that the lab is no longer observed. */
   leave(now: Millis): void {
-    this.#time(now);
-    this.#wasAway = true;
+    this.#accumulateHeadlineTime(now);
+    this.#wasUnobserved = true;
   }
 
-  /** Whether some bad links have just ended, others are left, and none is new. */
+  /** Whether some link faults have just ended, others remain, and none is new. */
   #isHealing(view: LabView, now: Millis): boolean {
     const { all: before, fewerAt } = this.#links;
     const all = new Set(labLinks(view).map((link) => JSON.stringify(link)));
-    const isPart = all.size > 0 && [...all].every((link) => before.has(link));
-    this.#links = { all, fewerAt: !isPart ? -Infinity : all.size < before.size ? now : fewerAt };
+    const isSubset = all.size > 0 && [...all].every((link) => before.has(link));
+    this.#links = { all, fewerAt: !isSubset ? -Infinity : all.size < before.size ? now : fewerAt };
     return now - this.#links.fewerAt < settling;
   }
 
-  /** @returns whether a node or links were broken while nothing is left of the faults before */
-  #follow(all: readonly Fault[], now: Millis): boolean {
-    const [last, faults] = [this.#last, all.filter((fault) => !isAftermath(fault))];
-    const textOf = (some: readonly Fault[]) => some.map(({ happened }) => happened).join();
-    if (textOf(faults) === textOf(last.faults)) return false;
+  /**
+   * Remembers the current faults.
+   * @returns whether they start a new incident: a node or link is broken, and none of the earlier faults remains
+   */
+  #trackFaults(allFaults: readonly Fault[], now: Millis): boolean {
+    const [last, faults] = [this.#last, allFaults.filter((fault) => !isAftermath(fault))];
+    const fingerprint = (list: readonly Fault[]) => list.map(({ happened }) => happened).join();
+    if (fingerprint(faults) === fingerprint(last.faults)) return false;
     this.#last = { faults, since: now };
     const isKnown = ({ happened, nodes }: Fault) =>
       last.faults.some((one) => one.happened === happened || one.nodes.some((node) => nodes.includes(node)));
@@ -111,7 +123,8 @@ export class Story {
     return isBroken && now - last.since >= settling && !faults.some(isKnown);
   }
 
-  #time(now: Millis): void {
+  /** Adds the time since the last view to the headline that was shown. */
+  #accumulateHeadlineTime(now: Millis): void {
     const [incident, shown] = [this.#incident, this.#shown];
     this.#shown = null;
     if (incident === null || shown === null) return;
@@ -122,19 +135,26 @@ export class Story {
   }
 }
 
-function withFaults(before: Told, faults: readonly Fault[], effects: readonly Warning[], now: Millis): Told {
+/** Merges the current faults into those that an incident has recorded. */
+function withFaults(
+  before: RecordedFaults,
+  faults: readonly Fault[],
+  effects: readonly Warning[],
+  now: Millis,
+): RecordedFaults {
   const hasCause = before.some(({ kind }) => kind !== 'warning');
   const isBroken = faults.some(({ kind }) => kind !== 'warning');
-  // Links change one after the other, and a server can notice a fault before the engine reports it.
-  const hasPassed = ({ kind, happened, at }: Told[number]) =>
+  // Drop a recent entry that was only transitional: links change one after the other, and a server can notice a fault
+  // before the engine reports it.
+  const wasTransitional = ({ kind, happened, at }: RecordedFaults[number]) =>
     kind !== 'node' && isBroken && now - at < settling && !faults.some((fault) => fault.happened === happened);
-  const told = before.filter((one) => !hasPassed(one));
+  const recorded = before.filter((one) => !wasTransitional(one));
   for (const { kind, happened, at, causes } of faults.filter((fault) => !hasCause || !isAftermath(fault))) {
     const quote = [...causes, ...effects].find((one) => one.quote !== undefined)?.quote?.text ?? null;
-    const index = told.findIndex((one) => one.happened === happened);
-    const known = told[index];
-    if (known === undefined) told.push({ kind, happened, at: at ?? now, quote });
-    else told[index] = { ...known, quote: known.quote ?? quote };
+    const index = recorded.findIndex((one) => one.happened === happened);
+    const known = recorded[index];
+    if (known === undefined) recorded.push({ kind, happened, at: at ?? now, quote });
+    else recorded[index] = { ...known, quote: known.quote ?? quote };
   }
-  return told;
+  return recorded;
 }

@@ -2,7 +2,7 @@ import type { DatabaseView } from '../model/database.ts';
 import type { Warning } from '../model/warning.ts';
 import type { WarningCode } from '../model/warning-codes.ts';
 
-/** What a warning says about its node, in a few words. */
+/** Short descriptions of the warnings about a node, to follow its name. */
 const nodeStates: Readonly<Record<WarningCode, string>> = {
   'client/refused': 'refuses clients',
   'client/unreachable': 'cannot be reached by clients',
@@ -23,7 +23,7 @@ const nodeStates: Readonly<Record<WarningCode, string>> = {
   'replica/unreachable': 'does not reach the leader',
 };
 
-/** The same about its database. */
+/** Short descriptions of the warnings about a database, to follow its name. */
 const databaseStates: Readonly<Record<WarningCode, string>> = {
   'database/commits-wait': 'holds up commits',
   'database/disagreement': 'has no agreed leader',
@@ -33,7 +33,7 @@ const databaseStates: Readonly<Record<WarningCode, string>> = {
   'database/split': 'is split',
 };
 
-/** The same about the whole lab. */
+/** Short descriptions of the warnings about the whole lab. */
 const labStates: Readonly<Record<WarningCode, string>> = {
   'change/running': 'The lab is being changed',
   'drill/interrupted': 'A drill was interrupted',
@@ -44,12 +44,15 @@ const labStates: Readonly<Record<WarningCode, string>> = {
   'proof/running': 'A proof is running',
 };
 
-/** A warning in a few words, e.g. `node-3 cannot write`. Null for one of a product, which only its message explains. */
+/**
+ * Summarises a warning in a few words, e.g. `node-3 cannot write`. Null for a product-specific warning, which only its
+ * message explains.
+ */
 export function stateOf({ node, code, database }: Warning, databases: readonly DatabaseView[]): string | null {
   const subject = node ?? databases.find(({ id }) => id === database)?.short ?? 'The lab';
   const state = (node === undefined ? databaseStates : nodeStates)[code];
   return state === undefined ? (labStates[code] ?? null) : `${subject} ${state}`;
 }
 
-/** The first sentence of its message, without a full stop. */
+/** Returns the first sentence of a warning's message, without a full stop. */
 export const firstSentence = ({ message }: Warning): string => message.replace(/\.(\s.*)?$/s, '');

@@ -5,127 +5,151 @@ import { listed, plural } from '../text/sentences.ts';
 import { copyWords } from './copy-words.ts';
 import { returnsLeading } from './second-primary.ts';
 
-/** A promotion that a person is about to start. */
+/** A manual promotion that the user is about to start. */
 export interface AskedPromotion {
   readonly node: string;
   readonly promotes: Promotes;
   /**
-   * Of the action. `others: false` leaves all other servers as they are, and `database` can name the only one to
-   * promote.
+   * The action's settings. `others: false` leaves all other servers as they are, and `database` can name the only
+   * database to promote.
    */
   readonly settings: Readonly<Record<string, Setting>>;
-  /** The nodes beyond a partition. */
+  /** The nodes on the other side of a partition. */
   readonly far: readonly string[];
 }
 
-/** What a promotion would do in the lab as it is now. */
+/** The predicted effect of a promotion, which is shown before the user confirms it. */
 export interface PromotionForecast {
-  /** What becomes of the node, in a sentence. */
+  /** The opening sentence, which says what becomes of the promoted node. */
   readonly lead: string;
   /** Whole sentences about the other nodes. */
   readonly effects: readonly string[];
   /** Why there would be two primaries, in whole sentences. Null if there would not. */
   readonly split: string | null;
-  /** Which writes the node may lack without a way to find out, a sentence for each old primary that cannot be asked. */
+  /** A sentence for each unresponsive old primary, warning that the promoted node may lack its writes. */
   readonly leftBehind: readonly string[];
-  /** The nodes with which it is compared first. Only their writes can be a reason to refuse it. */
+  /**
+   * The nodes with which the guard compares the promoted node first. Only their writes can be a reason to refuse the
+   * promotion.
+   */
   readonly compared: readonly string[];
 }
 
 const responds = ({ answers, leads }: Replica) => answers && leads !== null;
-const names = (replicas: readonly Replica[]) => replicas.map(({ node }) => node);
-const unique = <T>(all: readonly T[]) => [...new Set(all)];
+const listNodeNames = (replicas: readonly Replica[]) => replicas.map(({ node }) => node);
+const unique = <T>(items: readonly T[]) => [...new Set(items)];
 
-/** Whether a copy is cut off alone, while the others still work together. */
+/** Whether a replica is cut off from all other responding replicas, while those can still reach each other. */
 export function isCutOffAlone({ replicas }: DatabaseView, node: string): boolean {
   const others = replicas.filter((one) => one.node !== node && responds(one));
   const areTogether = others.some((a) => others.some((b) => a !== b && !isCutFrom(a, b.node)));
   return areTogether && others.every((one) => isCutFrom(one, node));
 }
 
-/** Null for a lab without a database in which a person promotes. */
-export function promotionForecast(databases: readonly DatabaseView[], asked: AskedPromotion): PromotionForecast | null {
-  const { node, settings } = asked;
-  const byHand = databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
-  const named = byHand.filter(({ id }) => id === settings['database']);
-  const chosen = named.length > 0 ? named : byHand;
+/**
+ * Predicts what a manual promotion would do to each node, and whether it would cause split brain. Returns null for a
+ * lab without a manually promoted database.
+ */
+export function promotionForecast(
+  databases: readonly DatabaseView[],
+  promotion: AskedPromotion,
+): PromotionForecast | null {
+  const { node, settings } = promotion;
+  const manualDatabases = databases.filter((one) => !hasVotes(one) && one.promotedBy === undefined);
+  const named = manualDatabases.filter(({ id }) => id === settings['database']);
+  const chosen = named.length > 0 ? named : manualDatabases;
   const [first] = chosen;
   if (first === undefined) return null;
   const { theActive } = copyWords(first);
-  const only = (lead: string) => ({ lead, effects: [], split: null, leftBehind: [], compared: [] });
-  const own = chosen.map(({ replicas }) => replicas.find((one) => one.node === node));
-  if (own.some((one) => one === undefined || !responds(one)))
-    return only(`${node} has no server that responds, so it cannot be promoted.`);
-  const changed = chosen.filter((_, at) => own[at]?.leads !== true);
-  if (changed.length === 0) return only(`${node} is already ${theActive}.`);
-  if (replacesOthers(asked) && changed.some((database) => isCutOffAlone(database, node)))
-    return only(`${node} is cut off, so no other server could follow it. The promotion will be refused.`);
-  const all = changed.map((database) => forDatabase(database, asked));
-  const splits = unique(all.flatMap((one) => one.splits));
+  const withoutEffects = (lead: string) => ({ lead, effects: [], split: null, leftBehind: [], compared: [] });
+  const candidateReplicas = chosen.map(({ replicas }) => replicas.find((one) => one.node === node));
+  if (candidateReplicas.some((one) => one === undefined || !responds(one)))
+    return withoutEffects(`${node} has no server that responds, so it cannot be promoted.`);
+  const changed = chosen.filter((_, index) => candidateReplicas[index]?.leads !== true);
+  if (changed.length === 0) return withoutEffects(`${node} is already ${theActive}.`);
+  if (replacesOthers(promotion) && changed.some((database) => isCutOffAlone(database, node)))
+    return withoutEffects(`${node} is cut off, so no other server could follow it. The promotion will be refused.`);
+  const forecasts = changed.map((database) => forecastDatabase(database, promotion));
+  const splits = unique(forecasts.flatMap((one) => one.splits));
   return {
     lead: `${node} becomes ${theActive} of ${listed(changed.map(({ short }) => short))}.`,
-    effects: unique(all.flatMap((one) => one.effects)),
+    effects: unique(forecasts.flatMap((one) => one.effects)),
     split: splits.length === 0 ? null : splits.join(' '),
-    leftBehind: unique(all.flatMap((one) => one.leftBehind)),
-    compared: unique(all.flatMap((one) => one.compared)),
+    leftBehind: unique(forecasts.flatMap((one) => one.leftBehind)),
+    compared: unique(forecasts.flatMap((one) => one.compared)),
   };
 }
 
-const isAlone = ({ settings }: AskedPromotion) => String(settings['others']) === 'false';
-const replacesOthers = (asked: AskedPromotion) => asked.promotes.ends.length > 0 && !isAlone(asked);
+const leavesOthersUnchanged = ({ settings }: AskedPromotion) => String(settings['others']) === 'false';
+const replacesOthers = (promotion: AskedPromotion) =>
+  promotion.promotes.ends.length > 0 && !leavesOthersUnchanged(promotion);
 
-function forDatabase(database: DatabaseView, asked: AskedPromotion) {
-  const { node, far } = asked;
+/** Predicts the effect of the promotion on the other replicas of one database. */
+function forecastDatabase(database: DatabaseView, promotion: AskedPromotion) {
+  const { node, far } = promotion;
   const others = database.replicas.filter((one) => one.node !== node && one.kind !== 'none');
-  // A server that cannot be asked is still named by its followers.
+  // If the role of an unresponsive server is unknown, it counts as a primary if a follower names it as its source.
   const isSource = (name: string) => database.replicas.some(({ sync }) => sync?.node === name);
   const primaries = others.filter((one) => returnsLeading(one) ?? isSource(one.node));
-  const fates = primaries.map((one) => fateOf(one, database, asked));
+  const fates = primaries.map((one) => forecastOldPrimary(one, database, promotion));
   const followers = others.filter((one) => responds(one) && !primaries.includes(one));
-  const isNear = (one: Replica) => !isAlone(asked) && !far.includes(one.node);
-  const following = names(followers.filter((one) => isNear(one) && one.cut !== true && !isCutFrom(one, node)));
-  const left = names(followers).filter((one) => !following.includes(one));
-  const nearPrimaries = primaries.filter((one) => responds(one) && isNear(one));
+  const isReconfigured = (one: Replica) => !leavesOthersUnchanged(promotion) && !far.includes(one.node);
+  const following = listNodeNames(
+    followers.filter((one) => isReconfigured(one) && one.cut !== true && !isCutFrom(one, node)),
+  );
+  const notFollowing = listNodeNames(followers).filter((one) => !following.includes(one));
+  const reconfiguredPrimaries = primaries.filter((one) => responds(one) && isReconfigured(one));
   return {
     splits: fates.flatMap(({ text, splits }) => (splits ? [text] : [])),
     effects: [
       ...fates.flatMap(({ text, splits }) => (splits ? [] : [text])),
-      ...(following.length === 0 || !replacesOthers(asked) ? [] : [`${listed(following)} will follow ${node}.`]),
-      ...(left.length === 0
+      ...(following.length === 0 || !replacesOthers(promotion) ? [] : [`${listed(following)} will follow ${node}.`]),
+      ...(notFollowing.length === 0
         ? []
         : [
-            `${listed(left)} ${isAlone(asked) ? 'will not follow' : plural(left.length, 'has no link to', 'have no link to')} ${node}.`,
+            `${listed(notFollowing)} ${leavesOthersUnchanged(promotion) ? 'will not follow' : plural(notFollowing.length, 'has no link to', 'have no link to')} ${node}.`,
           ]),
     ],
-    leftBehind: primaries.filter((one) => !responds(one)).map((one) => behindWords(one.node, node)),
-    compared: names(nearPrimaries.length > 0 ? nearPrimaries : followers.filter(isNear)),
+    leftBehind: primaries.filter((one) => !responds(one)).map((one) => describeMissingWrites(one.node, node)),
+    compared: listNodeNames(
+      reconfiguredPrimaries.length > 0 ? reconfiguredPrimaries : followers.filter(isReconfigured),
+    ),
   };
 }
 
-const behindWords = (old: string, node: string) =>
+const describeMissingWrites = (old: string, node: string) =>
   `Writes that ${old} has not replicated stay on it, and will be missing on ${node}.`;
 
-/** What becomes of an old primary. */
-function fateOf(old: Replica, database: DatabaseView, asked: AskedPromotion): { text: string; splits: boolean } {
-  const { node, far, promotes } = asked;
+/** Describes what becomes of an old primary, and whether that is split brain. */
+function forecastOldPrimary(
+  old: Replica,
+  database: DatabaseView,
+  promotion: AskedPromotion,
+): { text: string; splits: boolean } {
+  const { node, far, promotes } = promotion;
   const { theActive, backup } = copyWords(database);
-  const behind = behindWords(old.node, node);
-  const calm = (text: string) => ({ text, splits: false });
-  const split = (text: string) => ({ text: `${text} ${behind}`, splits: true });
+  const missingWrites = describeMissingWrites(old.node, node);
+  const noSplit = (text: string) => ({ text, splits: false });
+  const split = (text: string) => ({ text: `${text} ${missingWrites}`, splits: true });
   if (old.kind === 'gone' || old.kind === 'stopped')
-    return calm(`${old.node}, which was ${theActive}, is down. ${behind} Bring it back as a ${backup} afterwards.`);
+    return noSplit(
+      `${old.node}, which was ${theActive}, is down. ${missingWrites} Bring it back as a ${backup} afterwards.`,
+    );
   const state = old.kind === 'frozen' ? 'paused' : responds(old) ? 'responding' : 'hung';
-  const isFar = far.includes(old.node);
-  if (!isFar && !isAlone(asked) && promotes.ends.includes(state)) {
-    if (state === 'paused') return calm(`${old.node} is paused, and is killed first. ${behind}`);
-    if (state === 'hung') return calm(`The server on ${old.node} does not respond, and is killed first.`);
-    const then = old.cut === true || isCutFrom(old, node) ? `but has no link to ${node}` : `and will follow ${node}`;
-    return calm(`${old.node} stops taking writes first, ${then}.`);
+  const isBeyondPartition = far.includes(old.node);
+  if (!isBeyondPartition && !leavesOthersUnchanged(promotion) && promotes.ends.includes(state)) {
+    if (state === 'paused') return noSplit(`${old.node} is paused, and is killed first. ${missingWrites}`);
+    if (state === 'hung') return noSplit(`The server on ${old.node} does not respond, and is killed first.`);
+    const afterwards =
+      old.cut === true || isCutFrom(old, node) ? `but has no link to ${node}` : `and will follow ${node}`;
+    return noSplit(`${old.node} stops taking writes first, ${afterwards}.`);
   }
   if (state === 'paused')
-    return calm(`${old.node} is paused, and keeps its role. ${behind} Do not resume it: bring it back as a ${backup}.`);
-  if (isFar)
+    return noSplit(
+      `${old.node} is paused, and keeps its role. ${missingWrites} Do not resume it: bring it back as a ${backup}.`,
+    );
+  if (isBeyondPartition)
     return split(`${old.node} is beyond the partition and stays ${theActive} there, so the lab will be split.`);
-  if (isAlone(asked)) return split(`${old.node} stays ${theActive}, so the lab will be split.`);
+  if (leavesOthersUnchanged(promotion)) return split(`${old.node} stays ${theActive}, so the lab will be split.`);
   return split(`${old.node} is still ${theActive}. Unless the steps of the recipe demote it, the lab will be split.`);
 }

@@ -5,25 +5,31 @@ import type { Quorum, Tally } from '../model/quorum.ts';
 import { marginOf } from './needs.ts';
 import { votesOf } from './votes.ts';
 
-/** Which copies of a database work and lead now. */
-export const tallyOf = oncePerView((database): Tally =>
+/**
+ * Determines which replicas of a database currently work and which lead: by counting votes if it is quorum-based, and
+ * otherwise by counting active replicas.
+ */
+export const tallyOf = memoisePerView((database): Tally =>
   hasVotes(database) ? votesOf(database) : activityOf(database),
 );
 
-/** Calculates the quorum of a database. */
-export const quorumOf = oncePerView((database): Quorum => {
+/** Returns a database's tally together with `canLose`, the number of further nodes that it can lose. */
+export const quorumOf = memoisePerView((database): Quorum => {
   const tally = tallyOf(database);
-  // An election ends by itself, and the votes already say what can fail afterwards.
+  // An election finishes by itself, so the votes already determine what can fail afterwards.
   const works = tally.state === 'quorum' || (tally.state === 'no-leader' && tally.votes);
   return { ...tally, canLose: works ? marginOf(databaseNeeds(database, tally)) : 0 };
 });
 
-/** A view never changes, and nearly every warning and every part of a screen asks about it. */
-function oncePerView<T extends object>(calculate: (database: DatabaseView) => T): (database: DatabaseView) => T {
-  const known = new WeakMap<DatabaseView, T>();
+/**
+ * Memoises a calculation per database view. Views are immutable, and nearly every warning and screen needs these
+ * results.
+ */
+function memoisePerView<T extends object>(calculate: (database: DatabaseView) => T): (database: DatabaseView) => T {
+  const cache = new WeakMap<DatabaseView, T>();
   return (database) => {
-    let result = known.get(database);
-    if (result === undefined) known.set(database, (result = calculate(database)));
+    let result = cache.get(database);
+    if (result === undefined) cache.set(database, (result = calculate(database)));
     return result;
   };
 }

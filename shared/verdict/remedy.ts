@@ -5,14 +5,14 @@ import { shellLine } from '../text/shell-line.ts';
 
 const nodeRemedies = ['start', 'resume', 'reconnect', 'restart', 'kill'] as const;
 
-/** Something that helps a lab. The app shows it as a button, and the command line as a command. */
+/** A repair that Quorate offers for a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
       /** What to do. `action` is an action of the recipe, and `type` a command of the product. */
       readonly do: (typeof nodeRemedies)[number];
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
-      /** What the user has to know before, in whole sentences. The app then asks first. */
+      /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
       readonly caution?: string;
     }
   | {
@@ -23,9 +23,12 @@ export type Remedy =
       readonly node?: string;
       /** The settings of the action. */
       readonly settings?: Readonly<Record<string, Setting>>;
-      /** Set if it brings back an old primary that is away: the product's word for its new role, e.g. `standby`. */
+      /**
+       * Set if the action brings back an old primary that is down or disconnected: the product's name for its new role,
+       * e.g. `standby`.
+       */
       readonly backAs?: string;
-      /** What the user has to know before, in whole sentences. The app then asks first. */
+      /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
       readonly caution?: string;
     }
   | {
@@ -42,46 +45,46 @@ export type Remedy =
   | { readonly do: 'add-member' }
   | {
       readonly do: 'heal';
-      /** What it is offered for, if that is not links. It heals both. */
+      /** What it is offered for, if that is not links. It heals both links and disks in any case. */
       readonly of?: 'disks';
     }
   | {
       readonly do: 'remove-member' | 'replace-member';
       readonly node: string;
-      /** Also if it does not respond, or has data that no other node has. */
+      /** Remove the node even if it does not respond, or has data that no other node has. */
       readonly force?: true;
     }
   | {
       readonly do: 'snapshots';
-      /** The snapshot to remove. Without it, they are listed. */
+      /** The snapshot to remove. If absent, the snapshots are listed. */
       readonly remove?: string;
     };
 
-/** An action of the recipe with its default settings. */
+/** Builds a remedy that runs an action of the recipe with its default settings. */
 export const actionRemedy = (action: string, node?: string): Remedy => ({
   do: 'action',
   action,
   ...(node === undefined ? {} : { node }),
 });
 
-/** Whether it deletes a node with its data. */
+/** Whether a remedy deletes a node with its data. */
 export const takesOut = (remedy: Remedy): remedy is Extract<Remedy, { do: 'remove-member' | 'replace-member' }> =>
   remedy.do === 'remove-member' || remedy.do === 'replace-member';
 
 /**
- * `exec` starts no shell, so the user's own would run what comes after `&&`, and expand `$(…)` and `*` on the wrong
- * machine.
+ * Wraps a command in `sh -c` if it has shell syntax. `quorate exec` starts no shell, so the user's own shell would
+ * otherwise run what comes after `&&`, and expand `$(…)` and `*` on the wrong machine.
  */
-const onNode = (command: string): string =>
+const wrapInShell = (command: string): string =>
   /[|&;<>$(){}*?~\n]|^\w+=/.test(command) ? shellLine(['sh', '-c', command]) : command;
 
-/** The inverse of {@link onNode}. */
-const typedOnNode = (words: string): string => {
-  const inner = /^sh -c '(.*)'$/s.exec(words)?.[1]?.replaceAll(`'\\''`, "'");
-  return inner !== undefined && onNode(inner) === words ? inner : words;
+/** The inverse of {@link wrapInShell}. */
+const unwrapShell = (commandLine: string): string => {
+  const inner = /^sh -c '(.*)'$/s.exec(commandLine)?.[1]?.replaceAll(`'\\''`, "'");
+  return inner !== undefined && wrapInShell(inner) === commandLine ? inner : commandLine;
 };
 
-/** The command line for a remedy, e.g. `quorate do pg rejoin node-1 --set how=copy`. */
+/** Formats a remedy as a command line, e.g. `quorate do pg rejoin node-1 --set how=copy`. */
 export function commandOf(lab: string, remedy: Remedy): string {
   switch (remedy.do) {
     case 'start':
@@ -97,7 +100,7 @@ export function commandOf(lab: string, remedy: Remedy): string {
     case 'type':
       return remedy.node === undefined
         ? remedy.command
-        : `quorate exec ${lab} ${remedy.node} -- ${onNode(remedy.command)}`;
+        : `quorate exec ${lab} ${remedy.node} -- ${wrapInShell(remedy.command)}`;
     case 'finish':
       return `quorate finish ${lab}${remedy.from === undefined ? '' : ` --from ${remedy.from}`}`;
     case 'add-member':
@@ -116,33 +119,37 @@ export function commandOf(lab: string, remedy: Remedy): string {
   }
 }
 
-/** The same text for remedies that only differ in their settings or their caution. */
+/** Returns a key that identifies a remedy regardless of its settings and its caution. */
 export const repairKey = (remedy: Remedy): string =>
   commandOf('LAB', remedy.do === 'action' ? actionRemedy(remedy.action, remedy.node) : remedy);
 
-/** A remedy in a sentence: its command in backticks. The app shows a button in its place. */
+/** Formats a remedy for use in a sentence: its command in backticks. The app shows a button in its place. */
 export const quoted = (lab: string, remedy: Remedy): string => `\`${commandOf(lab, remedy)}\``;
 
-/** The inverse of {@link commandOf}, for sentences. The values of settings are text. Null for any other command. */
+/**
+ * Parses a command from a sentence back into a remedy; the inverse of {@link formatRemedyCommand}. The values of
+ * settings stay strings. Returns null for any other command.
+ */
 export function readRemedy(command: string): { readonly lab: string; readonly remedy: Remedy } | null {
-  const [program, verb = '', ...words] = command.split(' ');
-  const [sub = '', lab = '', ...rest] = verb === 'member' || verb === 'snapshot' ? words : ['', ...words];
-  const remedy = program === 'quorate' && lab !== '' ? remedyOf(`${verb} ${sub}`.trim(), rest) : null;
-  // A button must not do something else than the command, e.g. by leaving out an option.
+  const [program, verb = '', ...argv] = command.split(' ');
+  const [subcommand = '', lab = '', ...args] = verb === 'member' || verb === 'snapshot' ? argv : ['', ...argv];
+  const remedy = program === 'quorate' && lab !== '' ? parseVerb(`${verb} ${subcommand}`.trim(), args) : null;
+  // Require an exact round trip, so that a button never does something other than the command, e.g. by dropping an
+  // option.
   return remedy !== null && commandOf(lab, remedy) === command ? { lab, remedy } : null;
 }
 
-/** Whether sentences have this remedy as a command in backticks, which the app shows as its button. */
+/** Whether a text contains this remedy as a command in backticks, which the app shows as its button. */
 export const offers = (sentences: string, lab: string, remedy: Remedy): boolean =>
-  sentences.split('`').some((part, at) => at % 2 === 1 && part === commandOf(lab, remedy));
+  sentences.split('`').some((part, index) => index % 2 === 1 && part === commandOf(lab, remedy));
 
-function remedyOf(verb: string, words: readonly string[]): Remedy | null {
-  const [first = '', second] = words;
+function parseVerb(verb: string, args: readonly string[]): Remedy | null {
+  const [first = '', second] = args;
   const action = nodeRemedies.find((one) => one === verb);
   if (action !== undefined) return { do: action, nodes: [first] };
   switch (verb) {
     case 'do': {
-      const sets = words.filter((_, at) => words[at - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
+      const sets = args.filter((_, index) => args[index - 1] === '--set').map((set) => set.split(/=(.*)/s, 2));
       return {
         do: 'action',
         action: first,
@@ -151,7 +158,7 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
       };
     }
     case 'exec':
-      return { do: 'type', node: first, command: typedOnNode(words.slice(2).join(' ')) };
+      return { do: 'type', node: first, command: unwrapShell(args.slice(2).join(' ')) };
     case 'finish':
       return { do: 'finish', ...(second === undefined ? {} : { from: Number(second) }) };
     case 'heal':
@@ -175,23 +182,23 @@ function remedyOf(verb: string, words: readonly string[]): Remedy | null {
 export interface Advice {
   /** How to solve it, in sentences. Commands are in backticks. */
   readonly fix?: string;
-  /** What of `fix` can be done right now, the one that loses least first. Later steps are only in `fix`. */
+  /** The parts of `fix` that can be done right now, the least destructive first. Later steps are only in `fix`. */
   readonly remedies?: readonly Remedy[];
   /** The error that shows the cause. */
   readonly quote?: Quote;
-  /** `fix` says that the cause is not known. */
+  /** Set if `fix` says that the cause is not known. */
   readonly isCauseUnknown?: true;
 }
 
 export type AdviceWithRemedy = Required<Pick<Advice, 'fix' | 'remedies'>>;
 
-/** Advice that is one remedy, e.g. "Let it follow node-1: `quorate do …`". */
+/** Builds advice that consists of one remedy, e.g. "Let it follow node-1: `quorate do …`". */
 export const advise = (lab: string, lead: string, remedy: Remedy): AdviceWithRemedy => ({
   fix: `${lead}${lead === '' ? '' : ': '}${quoted(lab, remedy)}`,
   remedies: [remedy],
 });
 
-/** Advice that is a command of the product. @param remedy an action that does the same */
+/** Builds advice that consists of one of the product's own commands. @param remedy an action that does the same */
 export const adviseCommand = (command: string, remedy: Remedy = { do: 'type', command }): AdviceWithRemedy => ({
   fix: command,
   remedies: [remedy],

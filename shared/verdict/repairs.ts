@@ -11,54 +11,55 @@ import { isChangedElsewhere } from './elsewhere.ts';
 type Actions = readonly Pick<ActionInfo, 'id' | 'repairs' | 'promotes'>[];
 
 /**
- * What repairs a lab now, the one that loses least first. Nothing here erases writes without a question
- * (docs/headline.md): what would make a second primary has a caution and comes last, and actions compare the copies
- * first.
- * @param actions of the recipe
+ * Lists the remedies that can repair a lab now, the least destructive first. None of them erases writes without
+ * confirmation (docs/headline.md): a remedy that would create a second primary has a caution and comes last, and
+ * actions compare the replicas first.
+ * @param actions the recipe's actions
  */
 export function repairsOf(lab: Judged, actions: Actions): readonly Remedy[] {
   if (lab.state === 'forming' || isChangedElsewhere(lab) || lab.saving !== undefined || lab.concealed === true)
     return [];
-  // Any other repair would be discarded by that.
+  // Finishing an interrupted proof would discard any other repair.
   if (lab.warnings?.some(({ code }) => code === 'proof/interrupted') === true) return [{ do: 'finish' }];
-  const all: readonly Remedy[] = [
+  const candidates: readonly Remedy[] = [
     ...(lab.warnings?.some(({ code }) => code === 'change/interrupted') === true ? [{ do: 'finish' } as const] : []),
-    // Starting a node that was never started does not let it join.
+    // Merely starting a node that has never run would not make it join, so finish the deploy.
     ...(lab.nodes.some(({ state }) => state === 'created') ? [{ do: 'finish' } as const] : []),
     ...lab.nodes.flatMap(({ name, state, outside }) =>
       outside === true || state === 'gone' || state === 'created' ? [] : (bringBack(lab, name, actions) ?? []),
     ),
     ...nodeRepairs(lab),
-    // A node can only join a cluster that works.
+    // The warnings' own remedies, with `finish` last, because a node can only join a cluster that works.
     ...(lab.warnings ?? [])
       .toSorted((a, b) => Number(a.remedies?.[0]?.do === 'finish') - Number(b.remedies?.[0]?.do === 'finish'))
       .flatMap(({ remedies = [] }) => remedies),
     ...serverRepairs(lab, actions),
-    ...lastResort(lab, actions),
+    ...quorumRecoveryRepairs(lab, actions),
     ...(lab.state === 'incomplete' && verdictOf(lab, 0).mark !== 'ok' ? [{ do: 'finish' } as const] : []),
   ];
-  const distinct = [...new Map(all.map((remedy) => [commandOf('', remedy), remedy])).values()];
-  // A server that can only come back as a new member would fail to start.
+  const distinct = [...new Map(candidates.map((remedy) => [commandOf('', remedy), remedy])).values()];
+  // Do not offer to start a server that can only come back as a new member: it would fail.
   const toRemove = distinct.flatMap((remedy) => (takesOut(remedy) ? [remedy.node] : []));
-  const isInVain = (remedy: Remedy) =>
+  const isFutile = (remedy: Remedy) =>
     remedy.do === 'action' &&
     toRemove.includes(remedy.node ?? '') &&
     actions.some(({ id, repairs }) => id === remedy.action && repairs === 'server');
   return distinct
-    .filter((remedy) => !isInVain(remedy))
+    .filter((remedy) => !isFutile(remedy))
     .filter((remedy) => lab.failedRepairs?.includes(repairKey(remedy)) !== true)
-    .map((remedy) => described(lab, remedy, actions))
+    .map((remedy) => annotateRemedy(lab, remedy, actions))
     .toSorted((a, b) => Number('caution' in a) - Number('caution' in b));
 }
 
 /**
- * The remedy with what the user has to know: that it would make a second primary, or that it is the way to avoid one.
+ * Annotates a remedy: with a caution if it would create a second primary, or with `backAs` if it is the safe way to
+ * bring an old primary back.
  */
-function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
+function annotateRemedy(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
   if (remedy.do === 'action' && remedy.node !== undefined) {
     const { action, node, settings = {} } = remedy;
-    const back = bringBack(lab, node, actions);
-    if (back?.action === action) return { ...back, ...remedy };
+    const safeReturn = bringBack(lab, node, actions);
+    if (safeReturn?.action === action) return { ...safeReturn, ...remedy };
     const promotes = actions.find(({ id }) => id === action)?.promotes;
     const far = lab.databases.flatMap(({ replicas }) => replicas.find((one) => one.node === node)?.cutFrom ?? []);
     const split = promotes && promotionForecast(lab.databases, { node, promotes, settings, far })?.split;
@@ -69,71 +70,85 @@ function described(lab: Judged, remedy: Remedy, actions: Actions): Remedy {
 }
 
 /**
- * Brings back members that are stopped, paused or disconnected. Several are started together, so that the one with the
- * newest data can lead.
+ * Returns the remedies that bring back stopped, paused or disconnected members. Several are started together, so that
+ * the one with the newest data can lead.
  */
 function nodeRepairs(lab: Judged): readonly Remedy[] {
-  const named = (wanted: (node: Judged['nodes'][number]) => boolean) =>
-    lab.nodes.filter((node) => node.outside !== true && wanted(node)).map(({ name }) => name);
+  const listMembers = (matches: (node: Judged['nodes'][number]) => boolean) =>
+    lab.nodes.filter((node) => node.outside !== true && matches(node)).map(({ name }) => name);
   const manager = lab.databases.find(
     (one) => one.promotedBy !== undefined && quorumOf(one).state === 'split',
   )?.promotedBy;
-  const ways = [
-    ['start', named(({ state }) => state === 'stopped')],
-    ['resume', named(({ state }) => state === 'paused')],
-    ['reconnect', named((node) => node.cut === true && node.state === 'running')],
+  const nodesByMethod = [
+    ['start', listMembers(({ state }) => state === 'stopped')],
+    ['resume', listMembers(({ state }) => state === 'paused')],
+    ['reconnect', listMembers((node) => node.cut === true && node.state === 'running')],
   ] as const;
-  return ways.flatMap(([way, names]): readonly Remedy[] => {
-    if (way === 'reconnect' && manager !== undefined && names.length > 0) {
+  return nodesByMethod.flatMap(([method, names]): readonly Remedy[] => {
+    if (method === 'reconnect' && manager !== undefined && names.length > 0) {
       const caution = `When the sides meet, ${manager} keeps the writes of one. Those of the other are lost.`;
-      return [{ do: way, nodes: names, caution }];
+      return [{ do: method, nodes: names, caution }];
     }
-    const second = secondPrimary(lab, way, names, []);
-    const safe = names.filter((node) => second?.nodes.includes(node) !== true);
+    const risk = secondPrimary(lab, method, names, []);
+    const safe = names.filter((node) => risk?.nodes.includes(node) !== true);
     return [
-      ...(safe.length === 0 ? [] : [{ do: way, nodes: safe }]),
-      ...(second?.nodes.map((node) => ({ do: way, nodes: [node], caution: second.caution })) ?? []),
+      ...(safe.length === 0 ? [] : [{ do: method, nodes: safe }]),
+      ...(risk?.nodes.map((node) => ({ do: method, nodes: [node], caution: risk.caution })) ?? []),
     ];
   });
 }
 
-/** The recovery of a quorum whose missing voters have all ended. One that only hangs or is cut off is not lost. */
-function lastResort({ databases }: Judged, actions: Actions): readonly Remedy[] {
+/**
+ * Offers to recover a lost quorum on the best survivor, but only if all missing voters are stopped. One that only hangs
+ * or is cut off is not lost.
+ */
+function quorumRecoveryRepairs({ databases }: Judged, actions: Actions): readonly Remedy[] {
   const database = databases.find((one) => hasVotes(one) && quorumOf(one).state === 'lost');
   if (database === undefined || actions.every(({ id }) => id !== recoverQuorumId)) return [];
   const voters = database.replicas.filter(({ node }) => quorumOf(database).members.includes(node));
-  const left = voters.filter(({ kind }) => kind !== 'gone');
+  const survivors = voters.filter(({ kind }) => kind !== 'gone');
   const leads = (node: string) =>
     Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
-  const [best] = left.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
-  const { needed, voters: all } = quorumOf(database);
-  if (best === undefined || left.length >= Math.min(needed, all) || left.some(({ answers }) => !answers)) return [];
+  const [best] = survivors.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
+  const { needed, voters: voterCount } = quorumOf(database);
+  if (
+    best === undefined ||
+    survivors.length >= Math.min(needed, voterCount) ||
+    survivors.some(({ answers }) => !answers)
+  )
+    return [];
   const caution = `Only if the other voters are lost for good. They are removed, and ${best.node} goes on with its own copy.`;
   return [{ do: 'action', action: recoverQuorumId, node: best.node, caution }];
 }
 
 /**
- * Starts servers that are down on running members. Without an active copy, the warning about that knows which one to
- * start.
+ * Returns the remedies that start servers that are down on running members. Databases without an active replica are
+ * skipped, because the warning about that names the server to start.
  */
 function serverRepairs({ nodes, databases, warnings }: Judged, actions: Actions): readonly Remedy[] {
-  const actionFor = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
+  const findAction = (what: ActionInfo['repairs']) => actions.find(({ repairs }) => repairs === what)?.id;
   const usable = nodes.filter(({ state, cut, outside }) => state === 'running' && cut !== true && outside !== true);
   return databases
     .filter((one) => one.promotedBy === undefined && (hasVotes(one) || quorumOf(one).leader !== null))
     .flatMap((database) =>
       database.replicas.flatMap(({ node, kind, answers, asking, leads, impaired, cutFrom }): readonly Remedy[] => {
-        // A voter beyond a cut can hang until it reaches the others again.
+        // A voter that is cut off can be unresponsive until it reaches the others again, which is not a hang.
         const hangs = kind === 'unknown' && cutFrom === undefined;
         const isDown = kind === 'stopped' || hangs;
         if (!isDown || answers || asking === true || impaired !== undefined) return [];
         if (!usable.some(({ name }) => name === node)) return [];
-        // A warning only comes when the state has lasted. A start does not help a server that crashes or refuses.
-        const own = warnings?.filter((one) => one.node === node && (one.database ?? database.id) === database.id);
-        if (own?.length === 0 || own?.some(({ code }) => code.startsWith('status/') || code === 'replica/crashing'))
+        // Wait for a warning, which only appears once the state persists. A start does not help a server that crashes
+        // or refuses status queries.
+        const serverWarnings = warnings?.filter(
+          (one) => one.node === node && (one.database ?? database.id) === database.id,
+        );
+        if (
+          serverWarnings?.length === 0 ||
+          serverWarnings?.some(({ code }) => code.startsWith('status/') || code === 'replica/crashing')
+        )
           return [];
-        const action = (leads === true ? actionFor('old primary') : undefined) ?? actionFor('server');
-        // The start of a copy without a vote leaves a server that hangs as it is.
+        const action = (leads === true ? findAction('old primary') : undefined) ?? findAction('server');
+        // In a database without votes, the start action leaves a hung server as it is, so restart the node.
         const needsRestart = action === undefined || (hangs && !hasVotes(database));
         return [needsRestart ? { do: 'restart', nodes: [node] } : { do: 'action', action, node }];
       }),

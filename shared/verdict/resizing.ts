@@ -3,7 +3,9 @@ import type { Tally } from '../model/quorum.ts';
 import { marginOf, obstaclesOf } from './needs.ts';
 import { majorityOf } from './votes.ts';
 
-/** Whether enough votes are left without these nodes. Unlike `canWrite`, this is not about clients. */
+/**
+ * Whether enough votes remain after the `lost` nodes fail. Unlike `canWrite`, this ignores whether clients can write.
+ */
 export const keepsQuorum = (votes: Pick<Tally, 'voting' | 'needed' | 'voters'>, lost: readonly string[]): boolean =>
   obstaclesOf([voteNeed('', votes)], lost).length === 0;
 
@@ -11,25 +13,29 @@ export const keepsQuorum = (votes: Pick<Tally, 'voting' | 'needed' | 'voters'>, 
 export interface Resized {
   readonly voters: number;
   readonly needed: number;
-  /** The voters that work. */
+  /** The number of voters that work. */
   readonly left: number;
   readonly hasQuorum: boolean;
   readonly canLose: number;
 }
 
-/** With one more voter, which works. */
-export const afterJoining = ({ voters, voting }: Tally): Resized => resized(voters + 1, [...voting, '(new)']);
+/** Computes the votes after one more working voter has joined. */
+export const afterJoining = ({ voters, voting }: Tally): Resized =>
+  computeResizedQuorum(voters + 1, [...voting, '(new)']);
 
-/** If the server of the node was recreated, the old one is listed, too. Both are removed. */
+/**
+ * Computes the votes after a node has left. If its server was recreated, the old one is still listed, too, and both are
+ * removed.
+ */
 export function afterLeaving({ voters, voting, members }: Tally, node: string): Resized {
-  const own = members.filter((name) => name === node).length;
-  return resized(
-    voters - own,
+  const removedVoters = members.filter((name) => name === node).length;
+  return computeResizedQuorum(
+    voters - removedVoters,
     voting.filter((name) => name !== node),
   );
 }
 
-function resized(voters: number, voting: readonly string[]): Resized {
+function computeResizedQuorum(voters: number, voting: readonly string[]): Resized {
   const votes = { voters, voting, needed: majorityOf(voters) };
   const canLose = marginOf([voteNeed('', votes)]);
   return { voters, needed: votes.needed, left: voting.length, hasQuorum: keepsQuorum(votes, []), canLose };

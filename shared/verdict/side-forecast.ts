@@ -10,32 +10,38 @@ import { mainDatabases } from './roles.ts';
 import { someNodes } from '../text/link-summary.ts';
 import { plural } from '../text/sentences.ts';
 
-/** Whether a client can do something. Both texts are without a full stop, and `why` can be empty. */
+/** Whether a client can read, or write. Both texts are without a full stop, and `why` can be empty. */
 export interface Ability {
   readonly mark: 'ok' | 'warn' | 'danger' | 'todo';
   readonly text: string;
   readonly why: string;
-  /** It only works after something that has not happened yet. */
+  /** Set if it only works after something that has not happened yet, e.g. an election. */
   readonly isLater?: true;
 }
 
 /** What a client on one side of a partition can expect of one database. */
 export interface SideForecast {
-  /** E.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
+  /** What the side has, e.g. `has the primary`, `has no quorum of OVN NB`. Empty while that is not known. */
   readonly has: string;
   readonly writes: Ability;
   readonly reads: Ability;
 }
 
-/** The database that a forecast is about. @param wanted the id of the one that the test client writes to */
-export const databaseOfClients = ({ databases }: LabView, wanted?: string): DatabaseView | undefined =>
-  databases.find(({ id }) => id === wanted) ?? mainDatabases(databases)[0];
+/**
+ * Returns the database that a forecast is about.
+ * @param preferredId the id of the one that the test client writes to
+ */
+export const databaseOfClients = ({ databases }: LabView, preferredId?: string): DatabaseView | undefined =>
+  databases.find(({ id }) => id === preferredId) ?? mainDatabases(databases)[0];
 
 const cannotWrite = (why: string): Ability => ({ mark: 'danger', text: 'Cannot write', why });
 const cannotRead = (why: string): Ability => ({ mark: 'danger', text: 'Cannot read', why });
 const canRead: Ability = { mark: 'ok', text: 'Can read', why: '' };
 
-/** The forecast for a client that runs on one of these nodes, from the present roles and links. */
+/**
+ * Predicts whether a client on one side of a partition can read and write, from the present roles and links.
+ * @param side the nodes of that side
+ */
 export function sideForecast(view: LabView, database: DatabaseView, side: readonly string[]): SideForecast {
   const { state, asking, leaders } = tallyOf(database);
   if (state === 'unknown' || asking) {
@@ -46,26 +52,35 @@ export function sideForecast(view: LabView, database: DatabaseView, side: readon
       reads: { mark: 'todo', text: 'Reads: not known', why: '' },
     };
   }
-  const has = `${holdings(database, side)}${view.databases.length > 1 ? ` of ${database.short}` : ''}`;
-  const reached = reachedFrom(view, side);
-  const servers = database.replicas.filter(({ node, kind, answers }) => answers && kind !== 'none' && reached(node));
+  const has = `${describeSideRole(database, side)}${view.databases.length > 1 ? ` of ${database.short}` : ''}`;
+  const isReachable = createReachPredicate(view, side);
+  const servers = database.replicas.filter(
+    ({ node, kind, answers }) => answers && kind !== 'none' && isReachable(node),
+  );
   if (servers.length === 0)
     return { has, writes: cannotWrite(`It reaches no server of ${database.short}`), reads: cannotRead('') };
-  const writes = hasVotes(database) ? voteWrites(view, database, reached) : copyWrites(view, database, reached);
-  if (writes.mark === 'ok' || (!hasVotes(database) && leaders.some(reached))) return { has, writes, reads: canRead };
+  const writes = hasVotes(database)
+    ? forecastQuorumWrites(view, database, isReachable)
+    : forecastPrimaryWrites(view, database, isReachable);
+  if (writes.mark === 'ok' || (!hasVotes(database) && leaders.some(isReachable)))
+    return { has, writes, reads: canRead };
   const why = `Its servers ${hasVotes(database) ? 'can refuse reads, or return' : 'may only have'} old data`;
   return { has, writes, reads: { mark: 'todo', text: 'Reads: not known', why } };
 }
 
-/** The nodes that clients on a side reach. If the lab has an entry, they only get there through it. */
-function reachedFrom(view: LabView, side: readonly string[]): (node: string) => boolean {
+/**
+ * Returns a predicate for the nodes that clients on a side reach. If the lab has an entry node (load balancer), they
+ * must go through it.
+ */
+function createReachPredicate(view: LabView, side: readonly string[]): (node: string) => boolean {
   const links = new KnownLinks(view);
   const entry = view.nodes.find((node) => node.entry === true)?.name;
-  const direct = (node: string) => side.some((own) => !links.isCut(own, node));
+  const direct = (node: string) => side.some((clientNode) => !links.isCut(clientNode, node));
   return entry === undefined ? direct : (node) => direct(entry) && !links.isCut(entry, node);
 }
 
-function holdings(database: DatabaseView, side: readonly string[]): string {
+/** Says whether a side has the primary or the quorum. */
+function describeSideRole(database: DatabaseView, side: readonly string[]): string {
   const { state, leaders, voting, needed } = tallyOf(database);
   const leads = leaders.some((node) => side.includes(node));
   if (!hasVotes(database)) {
@@ -78,53 +93,67 @@ function holdings(database: DatabaseView, side: readonly string[]): string {
   return leads ? `has the ${database.traits.words.leader}` : 'is part of the quorum';
 }
 
-function voteWrites(view: LabView, database: DatabaseView, reached: (node: string) => boolean): Ability {
+function forecastQuorumWrites(view: LabView, database: DatabaseView, isReachable: (node: string) => boolean): Ability {
   const { state, leader, voting, needed, voters } = tallyOf(database);
   const { short, traits } = database;
-  if (state === 'lost' || !voting.some(reached)) return cannotWrite(`${short} needs ${needed} of ${voters} votes`);
+  if (state === 'lost' || !voting.some(isReachable)) return cannotWrite(`${short} needs ${needed} of ${voters} votes`);
   if (state === 'no-leader') return { mark: 'warn', text: 'Can write after an election', why: '', isLater: true };
-  if (leader !== null && !reached(leader) && traits.forwardsWrites !== true && traits.leaderless !== true)
+  if (leader !== null && !isReachable(leader) && traits.forwardsWrites !== true && traits.leaderless !== true)
     return cannotWrite(`It does not reach the ${traits.words.leader}, ${leader}`);
-  const obstacle = otherObstacle(view, database);
+  const obstacle = findSharedObstacle(view, database);
   return obstacle === undefined ? { mark: 'ok', text: 'Can write', why: '' } : cannotWrite(obstacle);
 }
 
-function copyWrites(view: LabView, database: DatabaseView, reached: (node: string) => boolean): Ability {
+function forecastPrimaryWrites(view: LabView, database: DatabaseView, isReachable: (node: string) => boolean): Ability {
   const { state, leaders } = tallyOf(database);
-  const words = copyWords(database);
-  const own = database.replicas.find(({ node }) => leaders.includes(node) && reached(node));
-  if (own === undefined) return cannotWrite(`It reaches no ${words.missing}`);
+  const phrases = copyWords(database);
+  const primary = database.replicas.find(({ node }) => leaders.includes(node) && isReachable(node));
+  if (primary === undefined) return cannotWrite(`It reaches no ${phrases.missing}`);
   const obstacle =
-    own.commitsWait === true
-      ? `Commits wait for a ${words.backup}`
+    primary.commitsWait === true
+      ? `Commits wait for a ${phrases.backup}`
       : state === 'split'
         ? undefined
-        : otherObstacle(view, database);
+        : findSharedObstacle(view, database);
   if (obstacle !== undefined) return cannotWrite(obstacle);
-  const beyond = own.cutFrom ?? [];
-  const why = beyond.length === 0 ? '' : `${someNodes(beyond)} ${plural(beyond.length, 'does', 'do')} not get them`;
-  const isAtRisk = state === 'split' || (beyond.length > 0 && !hasManager(view, database, own.node));
+  const cutOffNodes = primary.cutFrom ?? [];
+  const why =
+    cutOffNodes.length === 0
+      ? ''
+      : `${someNodes(cutOffNodes)} ${plural(cutOffNodes.length, 'does', 'do')} not get them`;
+  const isAtRisk = state === 'split' || (cutOffNodes.length > 0 && !isInManagerQuorum(view, database, primary.node));
   return isAtRisk
     ? { mark: 'warn', text: 'Can write, but the writes are at risk', why }
     : { mark: 'ok', text: 'Can write', why: '' };
 }
 
-/** Whether a node is in the quorum of those that promote, so that no copy beyond a cut replaces it. */
-function hasManager({ databases }: LabView, { promotedBy, promotionNeeds, id }: DatabaseView, node: string): boolean {
+/**
+ * Whether a node is within the quorum of the failover manager, which then promotes no replica on the other side of the
+ * cut.
+ */
+function isInManagerQuorum(
+  { databases }: LabView,
+  { promotedBy, promotionNeeds, id }: DatabaseView,
+  node: string,
+): boolean {
   const managers = databases.filter(
     (one) => one.id !== id && hasVotes(one) && promotionNeeds?.includes(one.id) !== false,
   );
-  const isIn = (manager: DatabaseView) => {
+  const isInQuorum = (manager: DatabaseView) => {
     const { state, voting } = tallyOf(manager);
     return manager.withoutQuorum !== 'continues' && state !== 'lost' && voting.includes(node);
   };
-  return promotedBy !== undefined && managers.length > 0 && managers.every(isIn);
+  return promotedBy !== undefined && managers.length > 0 && managers.every(isInQuorum);
 }
 
-/** What the headline has against writes, apart from who reaches the server: that differs from side to side. */
-function otherObstacle(view: LabView, database: DatabaseView): string | undefined {
-  const ofReach = database.replicas.map((replica) => reachWords(database, replica));
+/**
+ * Returns the verdict's first certain obstacle to writing, ignoring those about which clients reach the server, which
+ * differs from side to side.
+ */
+function findSharedObstacle(view: LabView, database: DatabaseView): string | undefined {
+  const reachMessages = database.replicas.map((replica) => reachWords(database, replica));
   return obstaclesOf(needsOf(view), []).find(
-    ({ database: id = database.id, why, maybe }) => id === database.id && maybe !== true && !ofReach.includes(why),
+    ({ database: id = database.id, why, maybe }) =>
+      id === database.id && maybe !== true && !reachMessages.includes(why),
   )?.why;
 }

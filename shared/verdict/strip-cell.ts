@@ -6,9 +6,13 @@ import type { Millis } from '../model/observed.ts';
 import { quorumOf } from './quorum.ts';
 import type { Quorum } from '../model/quorum.ts';
 
+/** The background colour that signals severity: none, amber or red. */
 export type Ground = 'none' | 'warn' | 'danger';
 
-/** A cell of the strip. There is one for each database, in the same order. */
+/**
+ * The summary of one database in the status strip, the bar with a lab's headline. There is one cell for each database,
+ * in the same order.
+ */
 export interface StripCell {
   readonly id: string;
   readonly short: string;
@@ -19,7 +23,7 @@ export interface StripCell {
   readonly withoutQuorum: DatabaseView['withoutQuorum'];
   /** E.g. `3 of 3 voting · can lose 1`, or without votes `1 active, 2 backups · promotion by hand`. */
   readonly words: string;
-  /** Who promotes a copy in a database without votes, e.g. `promotion by hand`. Empty for others. */
+  /** Who promotes a replica in a database without votes, e.g. `promotion by hand`. Empty for others. */
   readonly promotion: string;
   /**
    * The leader, e.g. `node-1 leads · term 3`, `node-1 is active`, or `no leader for 0.94 s · term 4`. Empty
@@ -29,12 +33,12 @@ export interface StripCell {
   readonly ground: Ground;
 }
 
-/** Whether every node responds and none has a copy, because the cluster was not formed. */
+/** Whether every node responds and none has a replica, because the cluster was not formed. */
 export function hasNoCopies({ replicas }: DatabaseView): boolean {
   return replicas.length > 0 && replicas.every(({ answers, kind }) => answers && kind === 'none');
 }
 
-/** Whether every voter votes, or without votes every copy responds. */
+/** Whether every voter votes or, in a database without votes, every replica responds. */
 export function isWhole({ quorum }: StripCell): boolean {
   return quorum.answering === (quorum.votes ? quorum.voters : quorum.members.length);
 }
@@ -42,12 +46,15 @@ export function isWhole({ quorum }: StripCell): boolean {
 /** Whether every server of a database works. It can still be too small to lose one. */
 export const isSound = (cell: StripCell): boolean => isWhole(cell) && cell.quorum.impaired.length === 0;
 
-/** Why servers that respond are not counted. Empty if all are. */
+/** Says why servers that respond are not counted. Empty if all are. */
 export function impairedWords(cells: readonly StripCell[]): string {
   return [...new Set(cells.flatMap(({ quorum }) => quorum.impaired))].join('; ');
 }
 
-/** @param isUnformed a run is still forming the database, so that its missing votes are not a problem */
+/**
+ * Builds the status strip's cell for a database.
+ * @param isUnformed a run is still forming the database, so that its missing votes are not a problem
+ */
 export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean): StripCell {
   const quorum = quorumOf(database);
   const { id, short, title, traits, withoutQuorum } = database;
@@ -60,12 +67,12 @@ export function cellOf(database: DatabaseView, now: Millis, isUnformed: boolean)
     withoutQuorum,
     words: databaseWords(database),
     promotion: promotionOf(database),
-    leader: leaderWords(database, quorum, now),
-    ground: isUnformed ? 'none' : cellGround(database, quorum),
+    leader: describeLeader(database, quorum, now),
+    ground: isUnformed ? 'none' : getCellSeverity(database, quorum),
   };
 }
 
-function cellGround(database: DatabaseView, quorum: Quorum): Ground {
+function getCellSeverity(database: DatabaseView, quorum: Quorum): Ground {
   if (quorum.state === 'lost') return stopsWrites(database, quorum) ? 'danger' : 'warn';
   if (database.outage !== undefined || quorum.state === 'split') return 'danger';
   if (quorum.asking) return 'none';
@@ -91,8 +98,8 @@ export function databaseWords(database: DatabaseView): string {
 }
 
 /**
- * E.g. `3 of 3 voting · can lose 1`, `1 of 3 voting · needs 1 more`, `2 of 3 voting · checking`, `unknown ·
- * no response`.
+ * Describes a quorum, e.g. `3 of 3 voting · can lose 1`, `1 of 3 voting · needs 1 more`, `2 of 3 voting · checking`,
+ * `unknown · no response`.
  */
 export function quorumWords(quorum: Quorum): string {
   const { state, voters, answering, needed, canLose, asking } = quorum;
@@ -102,7 +109,7 @@ export function quorumWords(quorum: Quorum): string {
   return `${answering} of ${voters} voting · ${asking ? 'checking' : `can lose ${canLose}`}`;
 }
 
-function leaderWords(database: DatabaseView, quorum: Quorum, now: Millis): string {
+function describeLeader(database: DatabaseView, quorum: Quorum, now: Millis): string {
   if (quorum.state === 'unknown' || database.traits.leaderless === true) return '';
   if (!quorum.votes && quorum.leaders.length > 0) return activeWords(database, quorum);
   const term = quorum.term === null ? '' : ` · ${database.traits.words.term} ${quorum.term}`;
@@ -118,8 +125,8 @@ export function seconds(ms: number): string {
 }
 
 /**
- * What a database waits for that would have a majority otherwise, e.g. `the upgrade of node-3`. Null if it lacks
- * servers.
+ * Returns what a database is waiting for, e.g. `the upgrade of node-3`, if it would have a majority otherwise. Null if
+ * it is not waiting, or lacks servers anyway.
  */
 export function waitsFor(database: DatabaseView): string | null {
   const reason = database.replicas.find(({ impaired }) => impaired?.waitsFor !== undefined)?.impaired?.waitsFor;

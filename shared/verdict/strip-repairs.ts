@@ -4,8 +4,8 @@ import { repairsOf } from './repairs.ts';
 import type { Judged, Verdict } from './judged.ts';
 
 /**
- * What is offered beside the headline of a lab in trouble, the best first. A lab that works but cannot lose a node is
- * offered another one.
+ * Lists the remedies that are offered beside a lab's headline, the best first. A healthy lab that is too small to lose
+ * a node is offered another node.
  */
 export function stripRepairs(
   lab: Judged,

@@ -11,7 +11,7 @@ export interface VerdictSummary {
   readonly mark: Mark;
   /** How many members can fail at once, whichever they are, so that clients can still write. */
   readonly margin: number;
-  /** The running members without which clients could still write, each taken alone. */
+  /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
   /**
    * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to
@@ -20,7 +20,7 @@ export interface VerdictSummary {
   readonly healthy: boolean;
 }
 
-/** The verdict of a lab, without what only the strip shows. */
+/** Returns the verdict of a lab, without the fields that only the app's status strip shows. */
 export function summaryOf(lab: Judged): VerdictSummary {
   const { text, detail, mark, margin, expendable, healthy } = verdictOf(lab, 0);
   return { text, detail, mark, margin, expendable, healthy };

@@ -9,11 +9,11 @@ import { hasNoCopies, impairedWords, waitsFor, type StripCell } from './strip-ce
 /** The part of a verdict that users read. */
 export type Wording = Pick<Verdict, 'text' | 'detail' | 'mark' | 'ground'>;
 
-type Lines = Pick<Verdict, 'text' | 'detail'>;
+type HeadlineLines = Pick<Verdict, 'text' | 'detail'>;
 
 /**
- * The headline of a lab whose clients cannot write now: the worst of the obstacles.
- * @param unformed databases that a run is still forming. What they lack is not a problem
+ * Builds the headline of a lab whose clients cannot write now, from the most serious obstacle.
+ * @param unformed databases that a run is still forming. Their obstacles are expected, and ignored
  */
 export function troubleOf(
   lab: Judged,
@@ -21,70 +21,75 @@ export function troubleOf(
   obstacles: readonly Obstacle[],
   unformed: readonly DatabaseView[],
 ): Wording {
-  const real = obstacles.filter(({ database }) =>
+  const relevant = obstacles.filter(({ database }) =>
     // Until the first database has formed, clients have nothing to connect to.
     database === undefined
       ? lab.state !== 'forming' || unformed.length < cells.length
       : !unformed.some(({ id }) => id === database),
   );
-  const of = (...causes: readonly Cause[]) => real.filter(({ cause }) => causes.includes(cause));
-  const cellsOf = (...causes: readonly Cause[]) =>
-    cells.filter(({ id }) => of(...causes).some(({ database }) => database === id));
+  const withCause = (...causes: readonly Cause[]) => relevant.filter(({ cause }) => causes.includes(cause));
+  const cellsWithCause = (...causes: readonly Cause[]) =>
+    cells.filter(({ id }) => withCause(...causes).some(({ database }) => database === id));
 
-  const stopped =
-    noQuorum(lab, cellsOf('no-quorum')) ??
-    withReasons('Clients cannot reach the databases', of('entry')) ??
-    activityProblem(cellsOf('split', 'no-active')) ??
-    withReasons(noWrites(lab, cellsOf(...failing)), of(...failing));
-  if (stopped !== null) return { ...stopped, mark: 'danger', ground: 'danger' };
+  // The outages, most serious first.
+  const outage =
+    describeNoQuorum(lab, cellsWithCause('no-quorum')) ??
+    withReasons('Clients cannot reach the databases', withCause('entry')) ??
+    activityProblem(cellsWithCause('split', 'no-active')) ??
+    withReasons(describeNoWrites(lab, cellsWithCause(...failingWriteCauses)), withCause(...failingWriteCauses));
+  if (outage !== null) return { ...outage, mark: 'danger', ground: 'danger' };
   if (unformed.length > 0) {
-    const detail = `${shorts(unformed)} ${plural(unformed.length, 'has', 'have')} not formed yet`;
+    const detail = `${formatNames(unformed)} ${plural(unformed.length, 'has', 'have')} not formed yet`;
     return { text: 'Starting…', detail, mark: 'run', ground: 'none' };
   }
-  if (cells.length === 0 || of('unknown').length > 0) return { ...notKnown(lab, cellsOf('unknown')), ground: 'none' };
-  const electing = cellsOf('electing');
+  if (cells.length === 0 || withCause('unknown').length > 0)
+    return { ...describeUnknown(lab, cellsWithCause('unknown')), ground: 'none' };
+  const electing = cellsWithCause('electing');
   if (electing.length > 0) {
     const term = electing.length === 1 ? (electing[0]?.quorum.term ?? null) : null;
-    const detail = `${shorts(electing)}${term === null ? '' : `, term ${term}`}`;
+    const detail = `${formatNames(electing)}${term === null ? '' : `, term ${term}`}`;
     return { text: 'Electing a leader', detail, mark: 'warn', ground: 'none' };
   }
-  const missing = lab.databases.flatMap(({ parts = [] }) => parts).filter(({ nodes }) => nodes.length === 0);
-  if (lab.state === 'forming' && missing.every(({ initial }) => initial === true))
+  const missingParts = lab.databases.flatMap(({ parts = [] }) => parts).filter(({ nodes }) => nodes.length === 0);
+  if (lab.state === 'forming' && missingParts.every(({ initial }) => initial === true))
     return {
       text: 'Starting…',
-      detail: `Waiting for ${listed(missing.map(({ name }) => name))}`,
+      detail: `Waiting for ${listed(missingParts.map(({ name }) => name))}`,
       mark: 'run',
       ground: 'none',
     };
-  return { text: 'Changes do not take effect', detail: reasons(real), mark: 'danger', ground: 'danger' };
+  return { text: 'Changes do not take effect', detail: joinReasons(relevant), mark: 'danger', ground: 'danger' };
 }
 
-/** The causes for which writes fail although the database has its leader. */
-const failing: readonly Cause[] = ['outage', 'unconfirmed', 'predicted', 'bad-successor', 'no-successor'];
+/** The causes that make writes fail although the database has its leader. */
+const failingWriteCauses: readonly Cause[] = ['outage', 'unconfirmed', 'predicted', 'bad-successor', 'no-successor'];
 
-const shorts = (some: readonly { readonly short: string }[]) => listed(some.map(({ short }) => short));
-const reasons = (obstacles: readonly Obstacle[]) =>
+const formatNames = (databases: readonly { readonly short: string }[]) => listed(databases.map(({ short }) => short));
+const joinReasons = (obstacles: readonly Obstacle[]) =>
   [...new Set(obstacles.map(({ why }) => why))].join('; ').replaceAll('.; ', '; ');
-const withReasons = (text: string, obstacles: readonly Obstacle[]): Lines | null =>
-  obstacles.length === 0 ? null : { text, detail: reasons(obstacles) };
-const databasesOf = (lab: Judged, cells: readonly StripCell[]) =>
+const withReasons = (text: string, obstacles: readonly Obstacle[]): HeadlineLines | null =>
+  obstacles.length === 0 ? null : { text, detail: joinReasons(obstacles) };
+const listCellDatabases = (lab: Judged, cells: readonly StripCell[]) =>
   lab.databases.filter(({ id }) => cells.some((cell) => cell.id === id));
 
-function noQuorum(lab: Judged, lost: readonly StripCell[]): Lines | null {
+/** Returns the headline for databases that have lost their quorum, or null if there are none. */
+function describeNoQuorum(lab: Judged, lost: readonly StripCell[]): HeadlineLines | null {
   const [first] = lost;
   if (first === undefined) return null;
-  const waits = databasesOf(lab, lost).map(waitsFor);
+  const waits = listCellDatabases(lab, lost).map(waitsFor);
   const [reason] = waits;
   if (typeof reason === 'string' && !waits.includes(null))
     return { text: `Waiting for ${reason}`, detail: 'Until then, no requests are served' };
   const { answering, voters, needed } = first.quorum;
-  const isCut = databasesOf(lab, lost).some(({ replicas }) => replicas.some(({ cutFrom }) => cutFrom !== undefined));
+  const isCut = listCellDatabases(lab, lost).some(({ replicas }) =>
+    replicas.some(({ cutFrom }) => cutFrom !== undefined),
+  );
   const counted =
     first.traits.leaderless === true
       ? `${plural(answering, 'is', 'are')} in a group`
       : plural(answering, 'responds', 'respond');
   return {
-    text: `${shorts(lost)} ${plural(lost.length, 'has', 'have')} no quorum`,
+    text: `${formatNames(lost)} ${plural(lost.length, 'has', 'have')} no quorum`,
     detail:
       (isCut ? linkFaultOf(lab, 'link/cut') : '') ||
       impairedWords([first]) ||
@@ -92,12 +97,13 @@ function noQuorum(lab: Judged, lost: readonly StripCell[]): Lines | null {
   };
 }
 
-function noWrites(lab: Judged, cells: readonly StripCell[]): string {
-  const isPartly = databasesOf(lab, cells).every(({ outage }) => outage?.partly === true);
-  return `${isPartly ? 'Some clients' : 'Clients'} cannot write to ${shorts(cells)}`;
+function describeNoWrites(lab: Judged, cells: readonly StripCell[]): string {
+  const isPartly = listCellDatabases(lab, cells).every(({ outage }) => outage?.partly === true);
+  return `${isPartly ? 'Some clients' : 'Clients'} cannot write to ${formatNames(cells)}`;
 }
 
-function notKnown(lab: Judged, unknown: readonly StripCell[]): Omit<Wording, 'ground'> {
+/** Returns the headline for a lab whose state is unknown, with the reason. */
+function describeUnknown(lab: Judged, unknown: readonly StripCell[]): Omit<Wording, 'ground'> {
   if (lab.databases.length > 0 && lab.databases.every(hasNoCopies))
     return { text: 'Not formed yet', detail: 'No node is a member', mark: 'todo' };
   const running = lab.nodes.some((node) => node.state === 'running' || node.state === 'paused');
@@ -106,17 +112,17 @@ function notKnown(lab: Judged, unknown: readonly StripCell[]): Omit<Wording, 'gr
     return { text: 'Unknown', detail: mayRun ? 'The engine does not respond' : 'No node is running', mark: 'stopped' };
   }
   if (unknown.length === 0) return { text: 'Unknown', detail: 'Not observed yet', mark: 'todo' };
-  const silent = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
-  if (silent.length === 0) {
+  const unresponsive = unknown.filter(({ quorum }) => quorum.state === 'unknown' || quorum.asking);
+  if (unresponsive.length === 0) {
     const parts = lab.databases.flatMap((database) => database.parts ?? []).filter(({ asking }) => asking === true);
     return { text: 'Checking…', detail: `Waiting for ${listed(parts.map(({ name }) => name))}`, mark: 'run' };
   }
-  const names = shorts(silent);
-  if (silent.some(({ quorum }) => quorum.asking))
+  const names = formatNames(unresponsive);
+  if (unresponsive.some(({ quorum }) => quorum.asking))
     return { text: 'Checking…', detail: `Waiting for ${names}`, mark: 'run' };
-  if (silent.some(({ quorum }) => quorum.answering > 0))
+  if (unresponsive.some(({ quorum }) => quorum.answering > 0))
     return { text: 'Unknown', detail: `Some servers of ${names} do not report their state`, mark: 'todo' };
-  if (databasesOf(lab, silent).some(({ replicas }) => replicas.some(({ refusesStatus }) => refusesStatus)))
+  if (listCellDatabases(lab, unresponsive).some(({ replicas }) => replicas.some(({ refusesStatus }) => refusesStatus)))
     return { text: 'Unknown', detail: `The servers of ${names} refuse to report their state`, mark: 'todo' };
   return { text: 'No response', detail: names, mark: 'todo' };
 }

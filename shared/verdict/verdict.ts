@@ -16,22 +16,26 @@ const concealedVerdict: Verdict = {
   mark: 'todo',
 };
 
-/** Puts `canWrite` into words: why clients cannot write now, or else which nodes the lab can lose. */
+/**
+ * Computes a lab's verdict (its headline) from the same requirements as `canWrite`: why clients cannot write now, or
+ * else which nodes the lab can lose.
+ */
 export function verdictOf(lab: Judged, now: Millis): Verdict {
   if (lab.concealed === true) return concealedVerdict;
-  if (lab.saving !== undefined) return duringSnapshot(lab, lab.saving, now);
+  if (lab.saving !== undefined) return getSnapshotVerdict(lab, lab.saving, now);
   // Warnings also stay visible while a run changes the lab. Only databases that have not formed yet have no
   // state to show.
   const isChanging = lab.state === 'forming';
   const unformed = isChanging ? lab.databases.filter(isUnformed) : [];
   const cells = lab.databases.map((database) => cellOf(database, now, unformed.includes(database)));
-  const needs = needsOf(lab);
-  const obstacles = obstaclesOf(needs, []);
-  const judged =
+  const requirements = needsOf(lab);
+  const obstacles = obstaclesOf(requirements, []);
+  const headline =
     obstacles.length === 0 && unformed.length === 0
-      ? marginVerdict(lab, cells, needs)
+      ? marginVerdict(lab, cells, requirements)
       : { ...troubleOf(lab, cells, obstacles, unformed), expendable: [], margin: 0 };
-  const verdict = { ...judged, cells, healthy: whyUnhealthy(lab, cells, obstacles) === null };
+  const verdict = { ...headline, cells, healthy: whyUnhealthy(lab, cells, obstacles) === null };
+  // Do not promise a margin while checks that could lower it are still running.
   if (lab.unsettled === true && verdict.mark === 'ok')
     return {
       cells,
@@ -47,19 +51,22 @@ export function verdictOf(lab: Judged, now: Millis): Verdict {
   return withState(lab, verdict);
 }
 
-/** The pause of a snapshot is no fault of the lab, so the headline stays what it was. */
-function duringSnapshot({ warnings = [] }: Judged, { before }: Saving, now: Millis): Verdict {
-  const words = 'Taking a snapshot';
-  if (before !== null) return { ...verdictOf({ ...before, warnings }, now), detail: words, healthy: false };
-  return starting(words, '', []);
+/** A snapshot pauses the nodes, which is no fault of the lab, so the verdict from before the snapshot is shown. */
+function getSnapshotVerdict({ warnings = [] }: Judged, { before }: Saving, now: Millis): Verdict {
+  const text = 'Taking a snapshot';
+  if (before !== null) return { ...verdictOf({ ...before, warnings }, now), detail: text, healthy: false };
+  return starting(text, '', []);
 }
 
-/** The colour of a lab, on every screen. During an election no node can be lost, so that is a warning, too. */
+/**
+ * Returns the colour of a lab, for every screen. During an election no node can be lost, so that counts as a warning,
+ * too.
+ */
 export function severityOf({ mark, ground }: Pick<Verdict, 'mark' | 'ground'>): Ground {
   return ground === 'none' && mark === 'warn' ? 'warn' : ground;
 }
 
-/** Whether a database has never had a leader or an active copy, or clients could never write to it. */
+/** Whether a database has never had a leader or an active replica, or clients could never write to it. */
 function isUnformed(database: DatabaseView): boolean {
   if (hasNoCopies(database) || database.outage?.initial === true) return true;
   const { state, leaders, voters } = tallyOf(database);

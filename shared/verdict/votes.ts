@@ -1,114 +1,135 @@
 import { isCutFrom, type DatabaseView, type Replica, type Traits } from '../model/database.ts';
 import type { QuorumState, Tally } from '../model/quorum.ts';
 
-/** The smallest number of votes that is more than half. */
+/** Returns the smallest number of votes that is more than half. */
 export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1;
 
-/** Counts the votes of a database in which a majority decides. */
+/**
+ * Counts the votes of a quorum-based database: who the voters are, which of them work together, and who leads. Servers
+ * are polled at different times and can contradict each other, so this reconciles their reports with what the engine
+ * knows about nodes and links.
+ */
 export function votesOf(database: DatabaseView): Tally {
   const isLeaderless = database.traits.leaderless === true;
-  const replicas = database.replicas.filter((replica) => replica.votes === true);
-  const awake = replicas.filter((replica) => replica.answers);
-  const claiming = awake.some(reachable) ? awake.filter(reachable) : awake;
-  // Without any voter, a stand-by still knows who they are.
-  const witnesses = awake.length > 0 ? awake : database.replicas.filter(({ answers, foreign }) => answers && !foreign);
-  const servers = (listSource(witnesses, leading(claiming))?.servers ?? []).filter(
+  const selfReportedVoters = database.replicas.filter((replica) => replica.votes === true);
+  const respondingVoters = selfReportedVoters.filter((replica) => replica.answers);
+  const possibleLeaders = respondingVoters.some(isConnected) ? respondingVoters.filter(isConnected) : respondingVoters;
+  // If no voter responds, a stand-by still knows who the voters are.
+  const witnesses =
+    respondingVoters.length > 0
+      ? respondingVoters
+      : database.replicas.filter(({ answers, foreign }) => answers && !foreign);
+  const servers = (findMemberListSource(witnesses, findLeader(possibleLeaders))?.servers ?? []).filter(
     ({ role }) => role === undefined || role === 'voter',
   );
-  const byId = new Map(replicas.map((replica) => [replica.serverId, replica]));
+  const byId = new Map(selfReportedVoters.map((replica) => [replica.serverId, replica]));
 
-  // Without the list of voters, counting the servers that responded first would be a guess.
-  const isListed = servers.length > 0 || database.traits.listsVoters !== true;
-  const voters = servers.length > 0 ? servers.length : replicas.length;
-  const voting =
+  // If the product lists its voters, wait for that list. Counting the servers that responded first would be a guess.
+  const areVotersKnown = servers.length > 0 || database.traits.listsVoters !== true;
+  const voters = servers.length > 0 ? servers.length : selfReportedVoters.length;
+  const listedVoters =
     servers.length > 0
-      ? servers.flatMap((server) => byId.get(server.id) ?? unknownServerOn(database, server.node))
-      : replicas;
-  const members = servers.length > 0 ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? []) : nodes(replicas);
-  // This leaves out kicked servers, which still consider themselves voters, and whose term keeps growing.
-  const responding = voting.filter((replica) => replica.answers);
+      ? servers.flatMap((server) => byId.get(server.id) ?? findUnidentifiedReplica(database, server.node))
+      : selfReportedVoters;
+  const members =
+    servers.length > 0
+      ? servers.flatMap((s) => s.node ?? byId.get(s.id)?.node ?? [])
+      : listNodeNames(selfReportedVoters);
+  // Only listed voters count. That leaves out removed servers, which still consider themselves voters, and whose term
+  // keeps growing.
+  const responding = listedVoters.filter((replica) => replica.answers);
   const needed = database.needed ?? majorityOf(voters);
-  // A leader that the links keep from a majority only notices it after its election timer.
-  const isOutvoted = (one: Replica) =>
+  // A leader that is cut off from the majority only notices after its election timeout, so its claim is ignored here.
+  const isCutFromMajority = (one: Replica) =>
     one.cutFrom !== undefined && responding.filter((other) => !isCutFrom(one, other.node)).length < needed;
-  const leader = leading(claiming.filter((one) => !isOutvoted(one)));
+  const leader = findLeader(possibleLeaders.filter((one) => !isCutFromMajority(one)));
   const present = isLeaderless ? responding.filter(({ kind }) => kind !== 'candidate') : responding;
-  const together = largestGroup(present, leader, database.traits).filter(({ impaired }) => impaired === undefined);
-  const majority = together.length >= needed;
-  // A server of a leaderless database can count as connected without a majority, so its list of peers decides.
+  const workingVoters = findLargestGroup(present, leader, database.traits).filter(
+    ({ impaired }) => impaired === undefined,
+  );
+  const hasMajority = workingVoters.length >= needed;
+  // A server of a leaderless database can report itself connected without a majority, so its list of peers decides.
   const reachTooFew =
     isLeaderless &&
-    awake.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);
-  const known =
-    awake.length > 0
-      ? isListed && (reachTooFew || !tooEarly(responding, voting, leader, majority))
-      : areAllDown(voting, voters, database);
-  const state = stateOf(known, majority, leader !== null || isLeaderless);
-  const dissent = dissenters(responding, leader);
+    respondingVoters.every(({ peers, serverId }) => peers !== undefined && new Set([serverId, ...peers]).size < needed);
+  const isKnown =
+    respondingVoters.length > 0
+      ? areVotersKnown && (reachTooFew || !isTooEarlyToJudge(responding, listedVoters, leader, hasMajority))
+      : areAllDown(listedVoters, voters, database);
+  const state = deriveState(isKnown, hasMajority, leader !== null || isLeaderless);
+  const dissent = listDissenters(responding, leader);
   return {
     state,
     votes: true,
     voters: state === 'unknown' ? 0 : voters,
     needed: state === 'unknown' ? 0 : needed,
-    answering: together.length,
+    answering: workingVoters.length,
     leader: leader?.node ?? null,
     leaders: leader === null ? [] : [leader.node],
-    // Candidates beyond a cut can be in a later term, which the leader never had.
+    // Prefer the leader's term: candidates that are cut off can be in a later one, which the leader never had.
     term: leader === null ? highestTerm(responding) : leader.term,
-    voting: nodes(together),
+    voting: listNodeNames(workingVoters),
     impaired: responding.flatMap(({ impaired }) => impaired?.message ?? []),
     members,
-    asking: (state === 'unknown' ? database.replicas : voting).some((replica) => replica.asking === true),
-    disagreeing: nodes(dissent),
-    disagreement: dissent.length === 0 ? null : sentence(dissent, leader),
+    asking: (state === 'unknown' ? database.replicas : listedVoters).some((replica) => replica.asking === true),
+    disagreeing: listNodeNames(dissent),
+    disagreement: dissent.length === 0 ? null : describeDisagreement(dissent, leader),
   };
 }
 
-/** Whether no voter can respond, while the lab is not simply at rest. */
+/**
+ * Whether every voter is known to be down while something in the lab still runs. In a lab that is simply stopped, the
+ * state is unknown rather than lost.
+ */
 function areAllDown(voting: readonly Replica[], voters: number, { replicas }: DatabaseView): boolean {
   const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'frozen' || kind === 'stopped';
-  const runs = replicas.some(({ kind, answers }) => kind === 'stopped' || (answers && kind !== 'none'));
-  return runs && voters > 0 && voting.length === voters && voting.every(isDown);
+  const isAnyRunning = replicas.some(({ kind, answers }) => kind === 'stopped' || (answers && kind !== 'none'));
+  return isAnyRunning && voters > 0 && voting.length === voters && voting.every(isDown);
 }
 
 /**
- * Whether it is too early to report a lost quorum or leader: some voters were never asked or cannot be, and the others
+ * Whether it is too early to report a lost quorum or leader: some voters were never polled or cannot be, and the others
  * report that they are connected to a majority or have a leader.
  */
-function tooEarly(
+function isTooEarlyToJudge(
   responding: readonly Replica[],
   voting: readonly Replica[],
   leader: Replica | null,
-  majority: boolean,
+  hasMajority: boolean,
 ): boolean {
-  const unasked = voting.filter(
+  const unpolled = voting.filter(
     ({ kind, observedAt, mayVote }) => kind === 'unknown' && (observedAt === null || mayVote),
   );
-  if (unasked.length === 0 || (majority && leader !== null)) return false;
-  // A server that does not report whether it is connected must be if it names a leader.
-  if (!majority) return responding.some(({ connected, leader: follows }) => connected ?? follows !== null);
-  return responding.some((replica) => unasked.some(({ node }) => node === replica.leader));
+  if (unpolled.length === 0 || (hasMajority && leader !== null)) return false;
+  // A server that does not report whether it is connected counts as connected if it names a leader.
+  if (!hasMajority) return responding.some(({ connected, leader: follows }) => connected ?? follows !== null);
+  return responding.some((replica) => unpolled.some(({ node }) => node === replica.leader));
 }
 
-/** The replica on a node whose server id is still unknown. Not one that says itself that it has no vote yet. */
-function unknownServerOn(database: DatabaseView, node: string | null): readonly Replica[] {
-  const isOut = ({ kind, votes, foreign }: Replica) =>
+/**
+ * Finds the replica on a listed voter's node whose server id is still unknown, unless it reports that it has no vote.
+ */
+function findUnidentifiedReplica(database: DatabaseView, node: string | null): readonly Replica[] {
+  const isNonVoter = ({ kind, votes, foreign }: Replica) =>
     votes === false && (kind === 'none' || kind === 'joining' || foreign === true);
-  return database.replicas.filter((replica) => replica.node === node && replica.serverId === null && !isOut(replica));
+  return database.replicas.filter(
+    (replica) => replica.node === node && replica.serverId === null && !isNonVoter(replica),
+  );
 }
 
 const highestTerm = (replicas: readonly Replica[]): number | null =>
   replicas.reduce<number | null>((max, { term }) => (max === null || (term ?? 0) > max ? term : max), null);
 
-function stateOf(known: boolean, majority: boolean, led: boolean): QuorumState {
-  if (!known) return 'unknown';
-  if (!majority) return 'lost';
-  return led ? 'quorum' : 'no-leader';
+function deriveState(isKnown: boolean, hasMajority: boolean, hasLeader: boolean): QuorumState {
+  if (!isKnown) return 'unknown';
+  if (!hasMajority) return 'lost';
+  return hasLeader ? 'quorum' : 'no-leader';
 }
 
-function leading(awake: readonly Replica[]): Replica | null {
+/** Returns the leader: of the servers that claim to lead, the one with the highest term, and then the latest report. */
+function findLeader(replicas: readonly Replica[]): Replica | null {
   // A server that cannot write still claims to lead until it is restarted.
-  const claims = awake.filter((replica) => replica.leads === true && replica.impaired === undefined);
+  const claims = replicas.filter((replica) => replica.leads === true && replica.impaired === undefined);
   return claims.reduce<Replica | null>((best, claim) => (best === null || outranks(claim, best) ? claim : best), null);
 }
 
@@ -118,11 +139,11 @@ function outranks(a: Replica, b: Replica): boolean {
 }
 
 /**
- * The replica with the most reliable list of servers: the leader, then a connected replica, then the one with
+ * Returns the replica with the most reliable list of servers: the leader, then a connected replica, then the one with
  * the longest log.
  */
-function listSource(awake: readonly Replica[], leader: Replica | null): Replica | undefined {
-  const candidates = awake.filter((replica) => replica.servers.length > 0);
+function findMemberListSource(replicas: readonly Replica[], leader: Replica | null): Replica | undefined {
+  const candidates = replicas.filter((replica) => replica.servers.length > 0);
   if (leader !== null && leader.servers.length > 0) return leader;
   return candidates.sort(
     (a, b) => Number(b.connected === true) - Number(a.connected === true) || (b.index ?? 0) - (a.index ?? 0),
@@ -130,74 +151,84 @@ function listSource(awake: readonly Replica[], leader: Replica | null): Replica 
 }
 
 /**
- * The replicas connected to the leader. Without a leader, the largest group of connected replicas, because the
- * halves of a split cluster do not add up.
+ * Returns the replicas connected to the leader. Without a leader, returns the largest group of connected replicas,
+ * because the votes of two partitions do not add up.
  */
-function largestGroup(awake: readonly Replica[], leader: Replica | null, traits: Traits): readonly Replica[] {
-  const hasCuts = awake.some(({ cutFrom }) => cutFrom !== undefined);
-  const around = (centre: Replica) => {
-    const near = awake.filter((replica) => replica === centre || linked(replica, centre));
-    if (!hasCuts) return near;
-    if (traits.needsAllLinks === true) return allLinked(near, centre);
+function findLargestGroup(replicas: readonly Replica[], leader: Replica | null, traits: Traits): readonly Replica[] {
+  const hasCuts = replicas.some(({ cutFrom }) => cutFrom !== undefined);
+  const buildGroup = (centre: Replica) => {
+    const neighbours = replicas.filter((replica) => replica === centre || areLinked(replica, centre));
+    if (!hasCuts) return neighbours;
+    if (traits.needsAllLinks === true) return findFullyConnected(neighbours, centre);
     // No server votes for one with an older log.
-    return centre === leader ? near : near.filter(({ index }) => (index ?? 0) <= (centre.index ?? Infinity));
+    return centre === leader
+      ? neighbours
+      : neighbours.filter(({ index }) => (index ?? 0) <= (centre.index ?? Infinity));
   };
-  if (leader !== null && awake.includes(leader))
+  if (leader !== null && replicas.includes(leader))
     // Right after an election, followers still report that they are not connected. A candidate does not follow
     // the leader.
-    return around(leader).filter((replica) => replica.role !== 'candidate');
-  return awake.map(around).reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
+    return buildGroup(leader).filter((replica) => replica.role !== 'candidate');
+  return replicas
+    .map(buildGroup)
+    .reduce<readonly Replica[]>((best, group) => (group.length > best.length ? group : best), []);
 }
 
 /**
- * Those that all reach each other. Where the links leave a choice, the servers' own reports show which one the product
- * has made.
+ * Returns a subset of replicas that all reach each other. Where the links allow several, the servers' own reports show
+ * which one the product has chosen.
  */
-function allLinked(near: readonly Replica[], centre: Replica): readonly Replica[] {
+function findFullyConnected(neighbours: readonly Replica[], centre: Replica): readonly Replica[] {
   const rank = (one: Replica) => (one === centre ? 0 : one.impaired === undefined && one.connected !== false ? 1 : 2);
   const group: Replica[] = [];
-  for (const one of near.toSorted((a, b) => rank(a) - rank(b)))
+  for (const one of neighbours.toSorted((a, b) => rank(a) - rank(b)))
     if (group.every(({ node }) => !isCutFrom(one, node))) group.push(one);
-  return near.filter((one) => group.includes(one));
+  return neighbours.filter((one) => group.includes(one));
 }
 
 /**
- * Whether the replica's node is connected. The engine knows this immediately, while a server only notices it
- * after its election timer.
+ * Whether the replica's node is connected. The engine knows this immediately, while a server only notices it after its
+ * election timeout.
  */
-function reachable(replica: Replica): boolean {
+function isConnected(replica: Replica): boolean {
   return replica.cut !== true;
 }
 
-/** Whether two replicas are connected. They are asked at different times, so both must report a broken connection. */
-function linked(a: Replica, b: Replica): boolean {
-  if (!reachable(a) || !reachable(b) || isCutFrom(a, b.node)) return false;
+/**
+ * Whether two replicas are connected. They are polled at different times, so a connection only counts as broken if both
+ * report that.
+ */
+function areLinked(a: Replica, b: Replica): boolean {
+  if (!isConnected(a) || !isConnected(b) || isCutFrom(a, b.node)) return false;
   if (a.peers === undefined || b.peers === undefined || a.serverId === null || b.serverId === null) return true;
   return a.peers.includes(b.serverId) || b.peers.includes(a.serverId);
 }
 
-/** The replicas that name another leader. Without a leader, all that name one if they do not agree. */
-function dissenters(awake: readonly Replica[], leader: Replica | null): readonly Replica[] {
-  const naming = awake.filter((replica) => namedLeader(replica) !== null);
-  if (leader !== null) return naming.filter((replica) => namedLeader(replica) !== leader.node);
-  return new Set(naming.map(namedLeader)).size > 1 ? naming : [];
+/**
+ * Lists the replicas that name another leader than the actual one. Without a leader, lists all that name one, if they
+ * disagree.
+ */
+function listDissenters(replicas: readonly Replica[], leader: Replica | null): readonly Replica[] {
+  const naming = replicas.filter((replica) => getNamedLeader(replica) !== null);
+  if (leader !== null) return naming.filter((replica) => getNamedLeader(replica) !== leader.node);
+  return new Set(naming.map(getNamedLeader)).size > 1 ? naming : [];
 }
 
-function namedLeader(replica: Replica): string | null {
+function getNamedLeader(replica: Replica): string | null {
   return replica.leads === true ? replica.node : replica.leader;
 }
 
-function sentence(dissent: readonly Replica[], leader: Replica | null): string {
+function describeDisagreement(dissent: readonly Replica[], leader: Replica | null): string {
   const parts = dissent.map((replica) => {
     const term = replica.term === null ? '' : ` in term ${replica.term}`;
     return replica.leads === true
       ? `${replica.node} still claims to lead${term}`
-      : `${replica.node} names ${namedLeader(replica)}${term}`;
+      : `${replica.node} names ${getNamedLeader(replica)}${term}`;
   });
   if (leader !== null) parts.push(`${leader.node} leads${leader.term === null ? '' : ` in term ${leader.term}`}`);
   return `${parts.join('; ')}.`;
 }
 
-function nodes(replicas: readonly Replica[]): readonly string[] {
+function listNodeNames(replicas: readonly Replica[]): readonly string[] {
   return replicas.map((replica) => replica.node);
 }

@@ -3,8 +3,8 @@ import { inSync } from './activity.ts';
 import { tallyOf } from './quorum.ts';
 
 /**
- * The nodes whose replica of a database works: the voters that count for the quorum, or else the primaries and the
- * standbys that apply their writes. A standby that would not be promoted (`passedOver`) still works.
+ * Lists the nodes whose replica of a database works: the voters that count for the quorum or, without votes, the
+ * primaries and the standbys that apply their writes. A standby that would not be promoted (`passedOver`) still works.
  */
 export function workingNodes(database: DatabaseView): readonly string[] {
   const { voting, leaders } = tallyOf(database);

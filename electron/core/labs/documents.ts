@@ -6,8 +6,8 @@ import { subnetsOf } from '../../engines/subnets.ts';
 import { recipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
 /**
- * The files a lab was deployed with, e.g. preseeds. They are derived from its labels, so this also works for labs of
- * another backend, and for stopped or incomplete ones.
+ * Returns the files that a lab was deployed with, e.g. preseeds. They are derived from its labels, so this also works
+ * for labs of another backend, and for stopped or incomplete ones.
  * @throws LabError 'input/unknown' if there is no such lab, 'input/invalid' if its recipe uses no files,
  *   'engine/not-found' if its networks are gone
  */

@@ -4,17 +4,20 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import { repairKey } from '../../../shared/verdict/remedy.ts';
 
 /**
- * Milliseconds for which a repair that has failed is left out. The user may remove its obstacle in a terminal, which no
- * history shows.
+ * How long a failed repair is not offered again. This expires because the user may remove its obstacle in a terminal,
+ * which no history shows.
  */
-const memory = 180_000;
+const suppressMs = 180_000;
 
-/** Passes on the history of a lab now, and after each change by any process. @returns a function that stops this */
+/**
+ * Calls `onHistory` with a lab's history at once, and after each change by any process.
+ * @returns a function that unsubscribes
+ */
 export type WatchHistory = (onHistory: (history: LabHistory) => void) => () => void;
 
-/** Keeps a lab from offering the repairs that have failed since its last change. */
+/** Keeps a lab from offering the repairs that have failed since its last successful change. */
 export class FailedRepairs {
-  /** Null until the history was read. */
+  /** The history entries after the last successful one. Null until the history was read. */
   #failed: readonly HistoryEntry[] | null = null;
   #unwatch: (() => void) | null = null;
 
@@ -27,7 +30,7 @@ export class FailedRepairs {
     return this.#unwatch === null || this.#failed !== null;
   }
 
-  /** The view without those repairs. Only a lab with a warning needs its history. */
+  /** Returns the view without the failed repairs. The history is only read once the lab has a warning. */
   mark(view: LabView): LabView {
     if (view.warnings.length === 0) return view;
     this.#unwatch ??= this.watch(({ entries }) => {
@@ -35,13 +38,13 @@ export class FailedRepairs {
       this.onChange();
     });
     const failed = (this.#failed ?? []).filter(
-      ({ failedRepair, endedAt }) => failedRepair !== undefined && view.at - (endedAt ?? 0) < memory,
+      ({ failedRepair, endedAt }) => failedRepair !== undefined && view.at - (endedAt ?? 0) < suppressMs,
     );
     if (failed.length === 0) return view;
     return {
       ...view,
       failedRepairs: failed.flatMap(({ failedRepair }) => failedRepair ?? []),
-      warnings: view.warnings.map((warning) => without(failed, warning)),
+      warnings: view.warnings.map((warning) => dropFailedRemedies(failed, warning)),
     };
   }
 
@@ -50,11 +53,14 @@ export class FailedRepairs {
   }
 }
 
-function without(failed: readonly HistoryEntry[], warning: Warning): Warning {
+/** Removes the failed repairs from a warning, and says so in its advice. */
+function dropFailedRemedies(failed: readonly HistoryEntry[], warning: Warning): Warning {
   const { remedies = [], ...rest } = warning;
   const entry = failed.findLast(({ failedRepair }) => remedies.some((one) => repairKey(one) === failedRepair));
   if (entry === undefined) return warning;
-  const left = remedies.filter((one) => failed.every(({ failedRepair }) => failedRepair !== repairKey(one)));
+  const remaining = remedies.filter((one) => failed.every(({ failedRepair }) => failedRepair !== repairKey(one)));
   const fix = `"${entry.title}" has just failed.`;
-  return left.length === 0 ? { ...rest, fix: `${fix} No other repair is known.` } : { ...rest, fix, remedies: left };
+  return remaining.length === 0
+    ? { ...rest, fix: `${fix} No other repair is known.` }
+    : { ...rest, fix, remedies: remaining };
 }

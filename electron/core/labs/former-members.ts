@@ -2,16 +2,19 @@ import type { Observations } from '../observers/observer.ts';
 import { memberNodes } from './member-nodes.ts';
 
 /**
- * Remembers which nodes were members while the lab was observed. If such a node is no member any more, somebody has
+ * Remembers which nodes were members while the lab was observed. If such a node stops being a member, somebody has
  * removed it on purpose.
  */
 export class FormerMembers {
-  readonly #seen = new Set<string>();
+  readonly #members = new Set<string>();
 
-  /** The nodes that are or were members. @param changes whether a run changes the lab, which can replace nodes */
-  of(observations: Observations | null, changes: boolean): ReadonlySet<string> {
-    if (changes) this.#seen.clear();
-    else if (observations !== null) for (const node of memberNodes(observations) ?? []) this.#seen.add(node);
-    return this.#seen;
+  /**
+   * Records the current members, and returns the nodes that are or were members.
+   * @param isRunActive whether a run is changing the lab. It can replace nodes, so the record is cleared
+   */
+  of(observations: Observations | null, isRunActive: boolean): ReadonlySet<string> {
+    if (isRunActive) this.#members.clear();
+    else if (observations !== null) for (const node of memberNodes(observations) ?? []) this.#members.add(node);
+    return this.#members;
   }
 }

@@ -3,7 +3,7 @@ import type { Found, FoundNode } from '../../engines/found.ts';
 import { auxiliaryRole, label } from '../../engines/labels.ts';
 import { detachedAddresses, labelledAddresses } from '../../engines/nodes/addresses.ts';
 
-/** The faults of links according to the engine. @param entryRole see `RecipeInfo.entryRole` */
+/** Builds the index of a lab's link faults from the engine's listing. @param entryRole see `RecipeInfo.entryRole` */
 export function linksOf({ nodes, networks }: Pick<Found, 'nodes' | 'networks'>, entryRole?: string): KnownLinks {
   if (networks.every(({ links = [] }) => links.length === 0)) return noLinks;
   return new KnownLinks({
@@ -19,17 +19,19 @@ export function linksOf({ nodes, networks }: Pick<Found, 'nodes' | 'networks'>, 
 }
 
 /**
- * Milliseconds on a link for which the usual time limits are added once more. A login and a write take about ten round
- * trips.
+ * Each multiple of this link delay adds the usual timeouts once more. A login and a write take about ten round trips.
  */
-const perFactor = 500;
-const largestFactor = 10;
+const delayPerFactorMs = 500;
+const maxTimeoutFactor = 10;
 
-/** How many times as long as usual a response can take with these links. @param weight see `ClientSpec.linkWeight` */
-export const timeoutFactorOf = ({ slowest }: KnownLinks, weight = 1): number =>
-  Math.min(largestFactor, 1 + Math.round((weight * slowest) / perFactor));
+/**
+ * Returns the factor by which timeouts are multiplied for these link faults.
+ * @param weight see `CanarySpec.linkWeight`
+ */
+export const timeoutFactorOf = ({ slowest: slowestMs }: KnownLinks, weight = 1): number =>
+  Math.min(maxTimeoutFactor, 1 + Math.round((weight * slowestMs) / delayPerFactorMs));
 
-/** Gives the nodes more time while links are slow, so that a late response is not taken for none. */
+/** Raises the nodes' timeout factor while links are slow, so that a late response is not mistaken for none. */
 export function withTimeoutFactor(nodes: readonly FoundNode[], links: KnownLinks): readonly FoundNode[] {
   const factor = timeoutFactorOf(links);
   return factor === 1 ? nodes : nodes.map((node) => ({ ...node, timeoutFactor: (node.timeoutFactor ?? 1) * factor }));

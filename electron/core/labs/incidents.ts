@@ -2,10 +2,10 @@ import { calmFor, Story } from '../../../shared/incident/story.ts';
 import type { StoredIncident } from '../../../shared/model/incident.ts';
 import type { Labs } from './labs.ts';
 
-/** In ms, between two stored states of an incident that goes on. */
-const keptEvery = 10_000;
+/** How often an ongoing incident is stored if only its duration has changed. */
+const storeIntervalMs = 10_000;
 
-interface Followed {
+interface TrackedLab {
   readonly story: Story;
   pages: number;
   stop: () => void;
@@ -14,31 +14,34 @@ interface Followed {
 
 /** Stores the incidents of the labs that are open in the app. */
 export class Incidents {
-  readonly #labs = new Map<string, Followed>();
+  readonly #labs = new Map<string, TrackedLab>();
   #writing = Promise.resolve();
 
-  /** @param keep does not throw */
+  /** @param save stores an incident; must not throw */
   constructor(
     private readonly labs: Pick<Labs, 'watch'>,
-    private readonly keep: (incident: StoredIncident) => Promise<void>,
+    private readonly save: (incident: StoredIncident) => Promise<void>,
     private readonly now: () => number = Date.now,
   ) {}
 
-  /** @returns a function to call when the page no longer shows the lab */
+  /**
+   * Tracks a lab's incidents for one page of the app.
+   * @returns a function to call when the page no longer shows the lab
+   */
   follow(lab: string): () => void {
-    const followed = this.#labs.get(lab) ?? { story: new Story(), pages: 0, stop: () => undefined, kept: null };
-    const { story } = followed;
-    this.#labs.set(lab, followed);
+    const tracked = this.#labs.get(lab) ?? { story: new Story(), pages: 0, stop: () => undefined, kept: null };
+    const { story: tracker } = tracked;
+    this.#labs.set(lab, tracked);
     const leave = () => {
-      story.leave(this.now());
-      this.#store(followed, story.incident, true);
+      tracker.leave(this.now());
+      this.#store(tracked, tracker.incident, true);
     };
-    if (followed.pages++ === 0)
-      followed.stop = this.labs.watch(
+    if (tracked.pages++ === 0)
+      tracked.stop = this.labs.watch(
         lab,
         (view) => {
-          this.#store(followed, story.see(view, this.now()), true);
-          this.#store(followed, story.incident, false);
+          this.#store(tracked, tracker.see(view, this.now()), true);
+          this.#store(tracked, tracker.incident, false);
         },
         () => {
           this.#labs.delete(lab);
@@ -46,25 +49,26 @@ export class Incidents {
         },
       );
     return () => {
-      if (--followed.pages > 0) return;
-      followed.stop();
+      if (--tracked.pages > 0) return;
+      tracked.stop();
       leave();
     };
   }
 
-  /** Resolves when all is stored. */
+  /** Resolves when all pending incidents are stored. */
   written(): Promise<void> {
     return this.#writing;
   }
 
-  #store(followed: Followed, incident: StoredIncident | null, isLast: boolean): void {
-    const { kept } = followed;
+  /** Stores an incident, unless it was too short or has hardly changed since it was last stored. */
+  #store(tracked: TrackedLab, incident: StoredIncident | null, isLast: boolean): void {
+    const { kept: lastStored } = tracked;
     if (incident === null || incident.until - incident.at < calmFor) return;
-    const shapeOf = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
+    const fingerprint = ({ at, isRepaired, isReplaced, writes, faults }: StoredIncident) =>
       [at, isRepaired, isReplaced, writes, faults.length].join();
-    const isSame = kept !== null && shapeOf(kept) === shapeOf(incident);
-    if (isSame && incident.until - kept.until < (isLast ? 1 : keptEvery)) return;
-    followed.kept = incident;
-    this.#writing = this.#writing.then(() => this.keep(incident));
+    const isSame = lastStored !== null && fingerprint(lastStored) === fingerprint(incident);
+    if (isSame && incident.until - lastStored.until < (isLast ? 1 : storeIntervalMs)) return;
+    tracked.kept = incident;
+    this.#writing = this.#writing.then(() => this.save(incident));
   }
 }

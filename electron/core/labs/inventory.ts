@@ -4,43 +4,43 @@ import type { LabListing } from '../../engines/engine.ts';
 import type { EngineEvent, Found, FoundNode } from '../../engines/found.ts';
 import { NewestAnswers } from './newest-answers.ts';
 
-const resubscribe = { first: 250, most: 5000 };
+const resubscribeDelayMs = { first: 250, most: 5000 };
 
 /** Which labs are listed. `asked`: only those that were included or refreshed, or had an event. */
 export type InventoryScope = 'all' | 'asked';
 
 /**
- * The containers and networks of each lab. Those in its scope are listed once; after that, each engine event refreshes
- * only the node it names. If the engine goes away, the subscription is renewed when it comes back.
+ * A cache of the containers and networks of each lab. The labs in its scope are listed once; after that, each engine
+ * event refreshes only the node it names. If the engine goes away, the subscription is renewed when it comes back.
  */
 export class Inventory {
   readonly #found = new Map<string, Found>();
-  readonly #newest = new NewestAnswers();
+  readonly #responses = new NewestAnswers();
   readonly #refreshing = new Map<string, Promise<void>>();
-  readonly #askedLabs = new Set<string>();
+  readonly #requestedLabs = new Set<string>();
   readonly #refreshAgain = new Set<string>();
   /** Nodes that are being refreshed. True if another event arrived in the meantime. */
   readonly #refreshingNodes = new Map<string, boolean>();
-  /** Labs with faults of links, and the timer for the first one that ends by itself. */
-  readonly #faulty = new Map<string, NodeJS.Timeout | undefined>();
+  /** The labs with link faults, each with a timer for the first fault that expires. */
+  readonly #faultTimers = new Map<string, NodeJS.Timeout | undefined>();
   readonly #abort = new AbortController();
   #missing: readonly string[] = [];
   #complete = false;
-  #wait = resubscribe.first;
+  #retryDelayMs = resubscribeDelayMs.first;
   #timer: NodeJS.Timeout | null = null;
   #listTimer: NodeJS.Timeout | undefined;
   #following: Promise<void> | null = null;
   #subscribed = false;
-  /** The first listing of all labs, if the events were followed before. */
+  /** The first listing of all labs after the scope was widened, if events were already being followed. */
   #widening: Promise<void> | null = null;
 
   constructor(
     private readonly engine: LabListing,
     private readonly on: {
       readonly event: (event: EngineEvent) => void;
-      /** The current objects of a lab; empty if it is gone. */
+      /** Called with the current objects of a lab; empty if it is gone. */
       readonly found: (lab: string, found: Found) => void;
-      /** Everything was listed. */
+      /** Called when all labs have been listed. */
       readonly listed: () => void;
     },
     private scope: InventoryScope = 'all',
@@ -48,7 +48,7 @@ export class Inventory {
     void this.look();
   }
 
-  /** Like {@link look}, and the scope is `all` from now on. */
+  /** Widens the scope to `all`, then does the same as {@link ensureListed}. */
   async lookAtAll(): Promise<void> {
     const wasNarrow = this.scope === 'asked';
     this.scope = 'all';
@@ -58,8 +58,8 @@ export class Inventory {
   }
 
   /**
-   * Resolves when its scope is listed or the engine cannot be reached. If it could not be reached before, this tries
-   * again immediately.
+   * Resolves when the scope has been listed, or the engine cannot be reached. If it could not be reached before, this
+   * tries again immediately.
    */
   look(): Promise<void> {
     if (this.#subscribed) return this.#following ?? Promise.resolve();
@@ -86,12 +86,12 @@ export class Inventory {
 
   /** Adds a lab to the scope. */
   include(lab: string): void {
-    if (this.scope === 'asked' && !this.#askedLabs.has(lab)) void this.refresh(lab);
+    if (this.scope === 'asked' && !this.#requestedLabs.has(lab)) void this.refresh(lab);
   }
 
   /** Lists one lab. Calls during a refresh share the next one. */
   refresh(lab: string): Promise<void> {
-    if (this.scope === 'asked') this.#askedLabs.add(lab);
+    if (this.scope === 'asked') this.#requestedLabs.add(lab);
     const running = this.#refreshing.get(lab);
     if (running !== undefined) {
       this.#refreshAgain.add(lab);
@@ -105,7 +105,7 @@ export class Inventory {
   close(): void {
     this.#abort.abort();
     clearTimeout(this.#listTimer);
-    for (const timer of this.#faulty.values()) clearTimeout(timer);
+    for (const timer of this.#faultTimers.values()) clearTimeout(timer);
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
@@ -113,7 +113,7 @@ export class Inventory {
     try {
       do {
         this.#refreshAgain.delete(lab);
-        await this.#newest.ask((asked) => this.#listOne(lab, asked));
+        await this.#responses.ask((sequence) => this.#listOne(lab, sequence));
       } while (this.#refreshAgain.has(lab));
     } finally {
       // No `await` since the last check of `#refreshAgain`, otherwise a call in between would be lost.
@@ -122,7 +122,8 @@ export class Inventory {
   }
 
   /**
-   * @param repeats how often everything is listed again if the events end meanwhile, because another engine was found
+   * Subscribes to the engine's events, and lists the scope.
+   * @param repeats how often to start over if the event stream ends meanwhile, because another engine was found
    */
   async #follow(repeats = 5): Promise<void> {
     const { signal } = this.#abort;
@@ -134,35 +135,35 @@ export class Inventory {
         this.#subscribed = false;
         this.#scheduleRetry();
       };
-      await this.engine.events((event) => this.#event(event), onEnd, signal);
+      await this.engine.events((event) => this.#handleEvent(event), onEnd, signal);
       this.#subscribed = !hasEnded;
-      this.#wait = resubscribe.first;
+      this.#retryDelayMs = resubscribeDelayMs.first;
       await this.#listScope();
       if (!this.#subscribed && repeats > 0 && !signal.aborted) await this.#follow(repeats - 1);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       const found = { nodes: [], networks: [], missing: [error.message] };
       this.#missing = found.missing;
-      for (const lab of [...this.#found.keys()]) this.#unreachable(lab, found);
+      for (const lab of [...this.#found.keys()]) this.#markUnreachable(lab, found);
       this.#scheduleRetry();
     }
   }
 
   #scheduleRetry(): void {
     if (this.#abort.signal.aborted) return;
-    this.#timer = setTimeout(() => void this.look(), this.#wait);
+    this.#timer = setTimeout(() => void this.look(), this.#retryDelayMs);
     this.#timer.unref();
-    this.#wait = Math.min(this.#wait * 2, resubscribe.most);
+    this.#retryDelayMs = Math.min(this.#retryDelayMs * 2, resubscribeDelayMs.most);
   }
 
-  #event(event: EngineEvent): void {
+  #handleEvent(event: EngineEvent): void {
     this.on.event(event);
     // Podman has no network events. A lab's networks are listed with its first node.
     if (event.kind === 'network' || !this.#found.has(event.lab)) void this.refresh(event.lab);
     else if (event.action === 'destroy') this.#replace(event.lab, event.id, null);
     else void this.#refreshNode(event.lab, event.id);
-    // Whether a fault acts depends on when its node was started, and on whether both nodes exist.
-    const hasFaults = this.#faulty.has(event.lab);
+    // Whether a link fault is in effect depends on when its node was started, and on whether both nodes exist.
+    const hasFaults = this.#faultTimers.has(event.lab);
     if (hasFaults && event.kind === 'node' && ['create', 'start', 'destroy'].includes(event.action))
       void this.refresh(event.lab);
   }
@@ -175,10 +176,10 @@ export class Inventory {
     }
     do {
       this.#refreshingNodes.set(id, false);
-      await this.#newest.ask(async (asked) => {
+      await this.#responses.ask(async (sequence) => {
         try {
           const node = await this.engine.look(id);
-          if (this.#abort.signal.aborted || !this.#newest.take(id, asked)) return;
+          if (this.#abort.signal.aborted || !this.#responses.take(id, sequence)) return;
           this.#replace(lab, id, node);
         } catch (error) {
           if (!(error instanceof LabError)) throw error;
@@ -190,62 +191,70 @@ export class Inventory {
   }
 
   #replace(lab: string, id: string, node: FoundNode | null): void {
-    if (node === null) this.#newest.gone(id);
+    if (node === null) this.#responses.gone(id);
     const { nodes, networks } = this.#found.get(lab) ?? { nodes: [], networks: [] };
     const others = nodes.filter((other) => other.id !== id);
-    this.#put(lab, { nodes: byName(node === null ? others : [...others, node]), networks, missing: [] });
+    this.#put(lab, { nodes: sortByName(node === null ? others : [...others, node]), networks, missing: [] });
   }
 
   async #listScope(): Promise<void> {
-    if (this.scope === 'all') return this.#newest.ask((asked) => this.#listAll(asked));
-    await Promise.all([...this.#askedLabs].map((lab) => this.#newest.ask((asked) => this.#listOne(lab, asked))));
+    if (this.scope === 'all') return this.#responses.ask((sequence) => this.#listAll(sequence));
+    await Promise.all(
+      [...this.#requestedLabs].map((lab) => this.#responses.ask((sequence) => this.#listOne(lab, sequence))),
+    );
   }
 
-  async #listOne(lab: string, asked: number): Promise<void> {
+  async #listOne(lab: string, sequence: number): Promise<void> {
     const found = await this.engine.list(lab);
     if (this.#abort.signal.aborted) return;
     this.#missing = found.missing;
-    this.#keep(lab, found, asked);
+    this.#storeListing(lab, found, sequence);
     if (found.missing.length > 0) this.#listLater();
   }
 
-  async #listAll(asked: number): Promise<void> {
-    const all = await this.engine.list();
+  async #listAll(sequence: number): Promise<void> {
+    const listing = await this.engine.list();
     if (this.#abort.signal.aborted) return;
-    this.#missing = all.missing;
-    const labs = new Set([...all.nodes, ...all.networks].map(({ lab }) => lab));
+    this.#missing = listing.missing;
+    const labs = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
     for (const lab of new Set([...labs, ...this.#found.keys()])) {
       const ours = (one: { readonly lab: string }) => one.lab === lab;
-      this.#keep(lab, { ...all, nodes: all.nodes.filter(ours), networks: all.networks.filter(ours) }, asked);
+      this.#storeListing(
+        lab,
+        { ...listing, nodes: listing.nodes.filter(ours), networks: listing.networks.filter(ours) },
+        sequence,
+      );
     }
-    if (all.missing.length > 0) return this.#listLater();
+    if (listing.missing.length > 0) return this.#listLater();
     this.#complete = true;
     this.on.listed();
   }
 
-  /** An engine can fail to answer while its events continue. Nothing else would ask it again. */
+  /**
+   * Schedules another listing. An engine can fail a request while its events continue, and nothing else would retry it.
+   */
   #listLater(): void {
     clearTimeout(this.#listTimer);
     this.#listTimer = setTimeout(() => {
       if (this.#subscribed) void this.#listScope();
-    }, resubscribe.most).unref();
+    }, resubscribeDelayMs.most).unref();
   }
 
-  /** Stores a listing, except for objects with newer information. */
-  #keep(lab: string, found: Found, asked: number): void {
+  /** Stores a listing, except for objects about which a newer response has arrived. */
+  #storeListing(lab: string, found: Found, sequence: number): void {
     if (found.missing.length > 0) {
-      this.#unreachable(lab, found);
+      this.#markUnreachable(lab, found);
       return;
     }
     const before = this.#found.get(lab);
-    const newer = (before?.nodes ?? []).filter(({ id }) => this.#newest.isNewer(id, asked));
-    const listed = found.nodes.filter(({ id }) => this.#newest.take(id, asked));
-    const networks = this.#newest.take(`networks of ${lab}`, asked) ? found.networks : (before?.networks ?? []);
-    this.#put(lab, { ...found, nodes: byName([...listed, ...newer]), networks });
+    const newer = (before?.nodes ?? []).filter(({ id }) => this.#responses.isNewer(id, sequence));
+    const listed = found.nodes.filter(({ id }) => this.#responses.take(id, sequence));
+    const networks = this.#responses.take(`networks of ${lab}`, sequence) ? found.networks : (before?.networks ?? []);
+    this.#put(lab, { ...found, nodes: sortByName([...listed, ...newer]), networks });
   }
 
   /** Keeps the known nodes and marks them as unreachable, because they may still exist. */
-  #unreachable(lab: string, found: Found): void {
+  #markUnreachable(lab: string, found: Found): void {
     const before = this.#found.get(lab);
     const nodes = (before?.nodes ?? []).map((node) => ({ ...node, state: 'unreachable' as const }));
     this.#put(lab, before === undefined ? found : { ...before, nodes, missing: found.missing });
@@ -254,22 +263,28 @@ export class Inventory {
   #put(lab: string, found: Found): void {
     if (found.nodes.length + found.networks.length > 0) this.#found.set(lab, found);
     else this.#found.delete(lab);
-    this.#noteFaults(lab, found);
+    this.#scheduleFaultRefresh(lab, found);
     this.on.found(lab, found);
   }
 
-  /** The engine has no event for a fault that ends while others of its node go on. */
-  #noteFaults(lab: string, { networks, missing }: Found): void {
-    clearTimeout(this.#faulty.get(lab));
-    this.#faulty.delete(lab);
-    const ends = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
-    if (ends.length === 0) return;
-    const wait = Math.min(...ends) - Date.now();
-    const isTimed = wait !== Infinity && missing.length === 0;
-    this.#faulty.set(lab, isTimed ? setTimeout(() => void this.refresh(lab), Math.max(wait, 50)).unref() : undefined);
+  /**
+   * Schedules a refresh for when the lab's first link fault expires. The engine has no event for that while the node
+   * has other faults.
+   */
+  #scheduleFaultRefresh(lab: string, { networks, missing }: Found): void {
+    clearTimeout(this.#faultTimers.get(lab));
+    this.#faultTimers.delete(lab);
+    const expiries = networks.flatMap(({ links = [] }) => links.map(({ until = Infinity }) => until));
+    if (expiries.length === 0) return;
+    const delayMs = Math.min(...expiries) - Date.now();
+    const isTimed = delayMs !== Infinity && missing.length === 0;
+    this.#faultTimers.set(
+      lab,
+      isTimed ? setTimeout(() => void this.refresh(lab), Math.max(delayMs, 50)).unref() : undefined,
+    );
   }
 }
 
-function byName(nodes: readonly FoundNode[]): readonly FoundNode[] {
+function sortByName(nodes: readonly FoundNode[]): readonly FoundNode[] {
   return nodes.toSorted((a, b) => compareNames(a.name, b.name));
 }

@@ -6,7 +6,7 @@ import { auxiliaryOf, createdAt, isCut, labelledRequest, labState, nodeWarnings,
 import type { LabWatch } from './lab-watch.ts';
 import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 
-/** A lab as shown in lists, from its labels and its last observation. */
+/** Builds a lab's entry for lists, from its labels and its last observation. */
 export function labSummary(
   name: string,
   found: Found,
@@ -16,7 +16,7 @@ export function labSummary(
 ): LabSummary {
   const request = labelledRequest(name, found);
   const recipe = knownRecipeOf(recipes, request, found);
-  const place = targetOf(found);
+  const engineTarget = targetOf(found);
   const runId = watch?.runId ?? null;
   const lastSeen = watch?.lastSeen ?? null;
   const fromLabels = labState(found.nodes, null, runId, recipe?.formsCluster?.(request) ?? true);
@@ -39,6 +39,6 @@ export function labSummary(
     ...ownerOf(found),
     warnings: lastSeen?.warnings ?? nodeWarnings(found.nodes, endings),
     ...(lastSeen?.saving === undefined ? {} : { saving: lastSeen.saving }),
-    ...(place === undefined ? {} : { place: place.name }),
+    ...(engineTarget === undefined ? {} : { place: engineTarget.name }),
   };
 }

@@ -20,6 +20,7 @@ import type { Observations } from '../observers/observer.ts';
 import { memberNodes, nonMemberWarnings, outsideNodes } from './member-nodes.ts';
 import { labelledSpec } from './request-of.ts';
 
+/** Everything that {@link buildLabView} combines into a view. */
 export interface ViewParts {
   readonly lab: string;
   readonly found: Found;
@@ -29,16 +30,16 @@ export interface ViewParts {
   readonly entryRole?: string | undefined;
   /** See `RecipeInfo.connections`. */
   readonly connections?: readonly Connection[] | undefined;
-  /** By role. */
+  /** The titles of the networks, by role. */
   readonly networkTitles: ReadonlyMap<string, string>;
   /** False if the user asked for nodes without a cluster. */
   readonly forms: boolean;
   readonly runId: string | null;
-  /** The run is a deploy. */
+  /** True if the run is a deploy. */
   readonly isDeploy?: boolean;
   /** Null while nothing watches the lab. */
   readonly observations: Observations | null;
-  /** Those of `found`. */
+  /** The link faults in `found`. */
   readonly links?: KnownLinks;
   /** Nodes that were members at some time. */
   readonly wereMembers?: ReadonlySet<string>;
@@ -49,21 +50,23 @@ export interface ViewParts {
 
 const notObserved: Observed = { source: '', observedAt: null, answers: false };
 
-/** Combines the engine's objects with the observations. */
-export function labView(parts: ViewParts): LabView {
-  const { lab, found, request, observations, runId, now, links = noLinks } = parts;
-  const place = targetOf(found);
+/**
+ * Builds the view of a lab that all screens and commands show, by combining the engine's objects with the observations.
+ */
+export function labView(input: ViewParts): LabView {
+  const { lab, found, request, observations, runId, now, links = noLinks } = input;
+  const engineTarget = targetOf(found);
   const outside = outsideNodes(found.nodes, observations);
   const view: LabView = {
     name: lab,
     request,
-    recipeTitle: parts.recipeTitle,
+    recipeTitle: input.recipeTitle,
     createdAt: createdAt(found),
-    state: labState(found.nodes, observations, runId, parts.forms),
+    state: labState(found.nodes, observations, runId, input.forms),
     runId,
     observed: observations !== null,
-    nodes: found.nodes.map((node) => nodeView(node, parts, outside.has(node.node))),
-    networks: found.networks.map((network) => networkView(network, parts.networkTitles)),
+    nodes: found.nodes.map((node) => nodeView(node, input, outside.has(node.node))),
+    networks: found.networks.map((network) => networkView(network, input.networkTitles)),
     tunnels: observations?.tunnels ?? [],
     members: observations?.members ?? [],
     databases: (observations?.databases ?? []).map((database) => markLinks(database, links)),
@@ -78,18 +81,19 @@ export function labView(parts: ViewParts): LabView {
     entities: observations?.entities ?? null,
     ...(observations?.config === undefined ? {} : { config: observations.config }),
     warnings: [
-      ...nodeWarnings(found.nodes, parts.endings),
-      ...killedPrograms(found.nodes, parts.endings, now),
+      ...nodeWarnings(found.nodes, input.endings),
+      ...killedProgramWarnings(found.nodes, input.endings, now),
       ...hostWarnings(found.nodes),
       ...(observations === null ? [] : nonMemberWarnings(lab, found.nodes, observations, now)),
       ...(observations?.warnings ?? []),
-    ].filter((warning) => !isIntended(warning, parts, outside)),
+    ].filter((warning) => !isIntended(warning, input, outside)),
     at: now,
-    ...(place === undefined ? {} : { place: place.name, cli: place.cli }),
+    ...(engineTarget === undefined ? {} : { place: engineTarget.name, cli: engineTarget.cli }),
   };
-  const connections = observations === null ? [] : connectionsOf(parts.connections ?? [], view);
-  // New voters count before they vote, and the first answers of the nodes arrive in any order.
-  const isJoining = parts.isDeploy === true && !isBroken(view);
+  const connections = observations === null ? [] : connectionsOf(input.connections ?? [], view);
+  // During a deploy, a missing quorum is normal: new voters count before they vote, and the nodes' first responses
+  // arrive in any order.
+  const isJoining = input.isDeploy === true && !isBroken(view);
   const warnings = view.warnings.filter(({ code }) => !(isJoining && code === 'database/no-quorum'));
   return {
     ...view,
@@ -114,10 +118,10 @@ function isIntended(warning: Warning, { runId, forms, wereMembers }: ViewParts, 
   return unfinished === true && !forms;
 }
 
-/** Where a lab runs, if several engines are in use. */
+/** Returns the engine target on which a lab runs, if several engines are in use. */
 export const targetOf = ({ nodes, networks }: Found): TargetInUse | undefined => [...nodes, ...networks][0]?.place;
 
-/** When the oldest node was created; null for a lab without nodes. */
+/** Returns when the oldest node was created; null for a lab without nodes. */
 export function createdAt(found: Found): Millis | null {
   return found.nodes.length === 0 ? null : Math.min(...found.nodes.map((node) => node.createdAt));
 }
@@ -128,28 +132,32 @@ export function isCut(node: FoundNode): boolean {
 }
 
 /**
- * A lab is incomplete if a node was never started, is not a member of the cluster, or is not completely set up. Members
- * are those that the product lists, otherwise the servers of its databases; if neither responds, the state is unknown.
- * Without a cluster (`forms` is false), it is enough that all nodes were started.
+ * Determines how far a lab has formed. It is incomplete if a node was never started, is not a member of the cluster, or
+ * is not completely set up. Members are those that the product lists, otherwise the servers of its databases; if
+ * neither responds, the state is unknown. Without a cluster (`formsCluster` is false), it is enough that all nodes were
+ * started.
  */
 export function labState(
   nodes: readonly FoundNode[],
   observations: Observations | null,
   runId: string | null,
-  forms: boolean,
+  formsCluster: boolean,
 ): LabState {
   if (runId !== null) return 'forming';
   if (nodes.length === 0 || nodes.some((node) => node.state === 'created')) return 'incomplete';
-  if (!forms) return 'complete';
+  if (!formsCluster) return 'complete';
   const members = observations === null ? null : memberNodes(observations);
   if (members === null) return (observations?.unfinished?.size ?? 0) > 0 ? 'incomplete' : 'unknown';
-  const counts = nodes.filter(({ state, labels }) => state !== 'gone' && auxiliaryRole(labels) === null);
+  const expectedMembers = nodes.filter(({ state, labels }) => state !== 'gone' && auxiliaryRole(labels) === null);
   const isFormed = (node: string) => members.has(node) && observations?.unfinished?.has(node) !== true;
-  if (!counts.every(({ node }) => isFormed(node))) return 'incomplete';
+  if (!expectedMembers.every(({ node }) => isFormed(node))) return 'incomplete';
   return (observations?.possibleMembers?.length ?? 0) > 0 ? 'unknown' : 'complete';
 }
 
-/** What a node is if it is not meant to be a member. */
+/**
+ * Returns the fields that mark an auxiliary node (one that is not meant to be a member, e.g. a load balancer). Empty
+ * for others.
+ */
 export function auxiliaryOf(
   { labels }: FoundNode,
   entryRole: string | undefined,
@@ -159,8 +167,8 @@ export function auxiliaryOf(
   return auxiliary === entryRole ? { auxiliary, entry: true } : { auxiliary };
 }
 
-function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeView {
-  const { observations, endings } = parts;
+function nodeView(node: FoundNode, input: ViewParts, isOutside: boolean): NodeView {
+  const { observations, endings } = input;
   const attached = new Set(node.attached.map(({ network }) => network));
   const addresses = [...labelledAddresses(node)].map(([network, address]) => ({
     network,
@@ -172,7 +180,7 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
   const disk = observations?.disks?.get(node.node);
   return {
     name: node.node,
-    ...auxiliaryOf(node, parts.entryRole),
+    ...auxiliaryOf(node, input.entryRole),
     ...(observations?.clients?.includes(node.node) === true ? { client: true as const } : {}),
     ...(isOutside ? { outside: true as const } : {}),
     ...(observations?.unfinished?.has(node.node) === true ? { unfinished: true as const } : {}),
@@ -187,7 +195,7 @@ function nodeView(node: FoundNode, parts: ViewParts, isOutside: boolean): NodeVi
     services: observations?.services.get(node.node) ?? [],
     ...(versions.length > 0 && node.state === 'running' ? { versions: Object.fromEntries(versions) } : {}),
     ...(disk && { disk }),
-    usage: node.state === 'running' ? (parts.usage.get(node.id) ?? null) : null,
+    usage: node.state === 'running' ? (input.usage.get(node.id) ?? null) : null,
     memoryLimitMiB: node.memoryMiB,
     answers: observations?.answers.get(node.node) ?? notObserved,
   };
@@ -201,7 +209,10 @@ function networkView(
   return { name, id, role, title: titles.get(role) ?? role, subnet, ...(links === undefined ? {} : { links }) };
 }
 
-/** Warnings that are based only on the engine's events. */
+/**
+ * Returns a warning for each node that was killed for lack of memory. These need only the engine's events, no
+ * observers.
+ */
 export function nodeWarnings(nodes: readonly FoundNode[], endings: Endings): readonly Warning[] {
   return nodes
     .filter((node) => node.state === 'stopped' && endings.ended(node.id) === 'out of memory')
@@ -213,8 +224,11 @@ export function nodeWarnings(nodes: readonly FoundNode[], endings: Endings): rea
     }));
 }
 
-/** A supervisor starts a server again at once, so nothing else would show why it was gone. */
-function killedPrograms(nodes: readonly FoundNode[], endings: Endings, now: Millis): readonly Warning[] {
+/**
+ * Returns a warning for each running node in which a program was recently killed for lack of memory. The supervisor
+ * restarts a server at once, so nothing else would show why it was gone.
+ */
+function killedProgramWarnings(nodes: readonly FoundNode[], endings: Endings, now: Millis): readonly Warning[] {
   return nodes
     .filter(({ id, state }) => state === 'running' && now - (endings.outOfMemoryAt(id) ?? -Infinity) < 60_000)
     .map(({ node, memoryMiB }) => ({
@@ -225,11 +239,11 @@ function killedPrograms(nodes: readonly FoundNode[], endings: Endings, now: Mill
     }));
 }
 
-/** A warning for each host that does not respond. Nothing is known about its nodes. */
+/** Returns a warning for each host that does not respond. Nothing is known about its nodes. */
 export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
-  const away = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
-  return [...new Set(away.map(({ host }) => host))].map((host) => {
-    const names = away.filter((node) => node.host === host).map(({ node }) => node);
+  const unreachable = nodes.filter(({ state, host }) => state === 'unreachable' && host !== undefined);
+  return [...new Set(unreachable.map(({ host }) => host))].map((host) => {
+    const names = unreachable.filter((node) => node.host === host).map(({ node }) => node);
     return {
       code: 'host/away',
       message: `${host} does not respond. ${listed(names)} ${plural(names.length, 'is', 'are')} on this host and may still run.`,
@@ -239,8 +253,8 @@ export function hostWarnings(nodes: readonly FoundNode[]): readonly Warning[] {
 }
 
 /**
- * The request of a lab, from the labels of any of its objects. If no label is readable, it is derived from the objects
- * themselves.
+ * Reads the request of a lab from the labels of any of its objects. If no label is readable, it is derived from the
+ * objects themselves.
  */
 export function labelledRequest(lab: string, found: Found): LabRequest {
   for (const { labels } of [...found.nodes, ...found.networks]) {

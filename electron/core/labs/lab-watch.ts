@@ -22,6 +22,7 @@ import type { Catalogue } from '../recipes/catalogue.ts';
 import { Lasting } from '../observers/lasting.ts';
 import { withMissingWarnings } from './missing-warnings.ts';
 
+/** A subscriber to the views of a lab. */
 export interface Watcher {
   readonly onView: (view: LabView) => void;
   readonly onEnd: (error: WireError | null) => void;
@@ -36,7 +37,7 @@ export interface Watcher {
 /** What views need to know about a run that begins or ends. */
 export interface RunFacts {
   readonly isDeploy?: boolean;
-  /** The nodes that it has removed. The listing without them can arrive later. */
+  /** The nodes that the run has removed. The listing without them can arrive later. */
   readonly removed?: readonly string[];
 }
 
@@ -54,16 +55,18 @@ export interface ViewSources {
   readonly observations: Observations | null;
 }
 
-/** Publishes the {@link ViewSources} of each view, from which tests record troubles. */
+/** A diagnostics channel that publishes the {@link ViewSources} of each view, from which tests record troubles. */
 export const viewChannel = channel('quorate:view');
 
 /**
- * Milliseconds that observers stay open without a watcher, so that switching between two pages of a lab does not
- * restart them.
+ * How long observers stay open without a watcher, so that switching between two pages of a lab does not restart them.
  */
-const linger = 5000;
+const lingerMs = 5000;
 
-/** One lab: runs its observers while it has watchers, and sends them its views. */
+/**
+ * Manages the observation of one lab: runs its observers while it has watchers, builds its views, and sends them to the
+ * watchers.
+ */
 export class LabWatch {
   readonly #watchers = new Set<Watcher>();
   readonly #resources: LabResources;
@@ -71,17 +74,17 @@ export class LabWatch {
   #hasExisted = false;
   #isDeploy = false;
   #observers: LabObservers | null = null;
-  #lasting = new Lasting(() => this.#changed());
+  #debouncer = new Lasting(() => this.#changed());
   #lastSeen: LastSeen | null = null;
   #firstWrites = new FirstWrites();
   #formerMembers = new FormerMembers();
   readonly #healed = new HealedLinks();
   readonly #quotes = new SteadyQuotes();
-  readonly #pace = new ViewPace(() => this.#push());
+  readonly #throttle = new ViewPace(() => this.#push());
   #closeTimer: NodeJS.Timeout | null = null;
 
-  constructor(private readonly parts: LabWatchParts) {
-    this.#resources = new LabResources(parts.lab, parts.recipes);
+  constructor(private readonly dependencies: LabWatchParts) {
+    this.#resources = new LabResources(dependencies.lab, dependencies.recipes);
   }
 
   get runId(): string | null {
@@ -103,24 +106,24 @@ export class LabWatch {
       : stillKnown(this.#lastSeen, this.#resources.found);
   }
 
-  /** Null if the lab has none, or is not observed. */
+  /** The lab's logical network, or null if it has none or is not observed. */
   get network(): LogicalNetwork | null {
     return this.#observers?.product.current().network ?? null;
   }
 
-  /** True once every source has answered or was given up. Also true if there is nothing to observe. */
+  /** True once every source has responded or timed out. Also true if there is nothing to observe. */
   get settled(): boolean {
     return this.#observers?.settled ?? true;
   }
 
-  /** Those of its observers, without secrets. */
+  /** The warnings of the product's observer, without secrets. */
   get productWarnings(): readonly Warning[] {
     return this.#observations()?.warnings ?? [];
   }
 
   /** True while a warning that the last view lacks may still come. */
   get awaitsWarnings(): boolean {
-    return this.#observers?.product.awaitsWarnings?.() === true || this.#lasting.waiting;
+    return this.#observers?.product.awaitsWarnings?.() === true || this.#debouncer.waiting;
   }
 
   setRun(runId: string | null, { isDeploy = false, removed = [] }: RunFacts = {}): void {
@@ -150,18 +153,18 @@ export class LabWatch {
     if (view !== null) watcher.onView(view);
     return () => {
       if (!this.#watchers.delete(watcher) || this.watched) return;
-      this.#closeTimer = setTimeout(() => this.#closeObservers(), watcher.once === true ? 0 : linger);
+      this.#closeTimer = setTimeout(() => this.#closeObservers(), watcher.once === true ? 0 : lingerMs);
       this.#closeTimer.unref();
     };
   }
 
-  /** Null if the lab has no containers or networks. */
+  /** Builds the current view. Null if the lab has no containers or networks. */
   view(observations = this.#observations()): LabView | null {
-    const { lab, endings, now } = this.parts;
+    const { lab, endings, now } = this.dependencies;
     if (this.#resources.isEmpty) return null;
     const { found, nodes, links, request, recipe } = this.#resources;
     const networks = recipe?.networks(request) ?? [];
-    const seen = labView({
+    const baseView = labView({
       lab,
       found: { ...found, nodes },
       request,
@@ -179,10 +182,10 @@ export class LabWatch {
       endings,
       now: now(),
     });
-    const view = this.#healed.explain(this.#observers?.openRuns?.mark(seen) ?? seen);
+    const view = this.#healed.explain(this.#observers?.openRuns?.mark(baseView) ?? baseView);
     const roles = networks.map(({ role }) => role);
     const subnets = recipe?.upgrade === undefined ? null : subnetsOf(found, roles);
-    const completed = this.#completed(subnets === null ? view : withLostContainers(view, found, subnets));
+    const completed = this.#postProcess(subnets === null ? view : withLostContainers(view, found, subnets));
     viewChannel.publish({ view: completed, found, observations } satisfies ViewSources);
     return completed;
   }
@@ -203,11 +206,16 @@ export class LabWatch {
     this.#closeObservers();
   }
 
-  /** What holds for the views of every recipe. */
-  #completed(view: LabView): LabView {
+  /**
+   * Applies the post-processing that all recipes share: adds missing warnings, drops failed repairs, and masks a
+   * snapshot's pause.
+   */
+  #postProcess(view: LabView): LabView {
     const isComplete = this.#observers?.product.settled() === true;
     const actions = this.#resources.recipe?.info.actions ?? [];
-    const warned = this.#lasting.round(view.at, (lasts) => withMissingWarnings(view, actions, lasts), { isComplete });
+    const warned = this.#debouncer.round(view.at, (hasPersisted) => withMissingWarnings(view, actions, hasPersisted), {
+      isComplete,
+    });
     const advised = this.#observers?.failedRepairs?.mark(warned) ?? warned;
     return this.#observers?.snapshot?.mark(advised, isComplete) ?? advised;
   }
@@ -215,7 +223,7 @@ export class LabWatch {
   #observations(): Observations | null {
     const observations = this.#observers?.product.current() ?? null;
     if (observations === null) return null;
-    const { databases, warnings } = this.#quotes.of(observations, this.parts.now());
+    const { databases, warnings } = this.#quotes.of(observations, this.dependencies.now());
     const withRoles = this.#observers?.startRoles?.mark(databases, this.#resources.found.nodes) ?? databases;
     return { ...observations, warnings, databases: this.#firstWrites.mark(withRoles, this.#runId !== null) };
   }
@@ -225,30 +233,32 @@ export class LabWatch {
     if (found.nodes.length === 0) return;
     if (this.#observers === null) {
       if (recipe === undefined) return;
-      this.#observers = new LabObservers(this.parts, this.#resources, recipe, () => this.#changed());
+      this.#observers = new LabObservers(this.dependencies, this.#resources, recipe, () => this.#changed());
       this.#observers.followOpenRuns(this.#runId);
     }
     this.#observers.followNodes({ needsUsage: [...this.#watchers].some(({ usage }) => usage) });
   }
 
   #closeObservers(): void {
-    this.#pace.cancel();
+    this.#throttle.cancel();
     if (this.#closeTimer !== null) clearTimeout(this.#closeTimer);
     this.#closeTimer = null;
     if (this.#observers === null) return;
     this.#observers.close();
     this.#observers = null;
-    this.#lasting.close();
-    this.#lasting = new Lasting(() => this.#changed());
-    // Without observers, the end of a snapshot or of another process's run would never be seen.
+    this.#debouncer.close();
+    this.#debouncer = new Lasting(() => this.#changed());
+    // Without observers, the end of a snapshot or of another process's run would never be noticed, so forget that
+    // state.
     if (this.#lastSeen?.saving !== undefined || isChangedElsewhere(this.#lastSeen ?? {})) this.#lastSeen = null;
   }
 
   #changed(): void {
-    if (this.watched || this.#observers !== null) this.#pace.changed(this.#use());
+    if (this.watched || this.#observers !== null) this.#throttle.changed(this.#getViewDemand());
   }
 
-  #use(): ViewUse {
+  /** How urgently the watchers need the next view, which decides how it is throttled. */
+  #getViewDemand(): ViewUse {
     const watchers = [...this.#watchers];
     if (!this.watched || watchers.some(({ awaits }) => awaits === undefined)) return 'shown';
     if (watchers.some(({ awaits }) => awaits?.() === true)) return 'awaited';
@@ -261,9 +271,9 @@ export class LabWatch {
     const view = this.view(observations);
     if (view === null) return;
     if (view.observed) {
-      this.parts.recorder.view(view, observations?.network ?? null);
+      this.dependencies.recorder.view(view, observations?.network ?? null);
       this.#lastSeen = lastSeenOf(view, this.#resources.found);
-      this.parts.onSummary();
+      this.dependencies.onSummary();
     }
     for (const watcher of [...this.#watchers]) watcher.onView(view);
   }

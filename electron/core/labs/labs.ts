@@ -19,11 +19,11 @@ import { Recorder } from './recorder.ts';
 import { settledView, waitForView, type SettleOptions, type WaitOptions } from './view-waits.ts';
 import type { Catalogue } from '../recipes/catalogue.ts';
 
-/** Milliseconds. While a lab is deployed, many changes come together and are sent as one. */
-const listFrame = 33;
+/** Changes of the lab list within this time are sent as one. While a lab is deployed, many come together. */
+const listBatchMs = 33;
 
-/** Milliseconds that a failed run waits for the warnings that could explain it. */
-const causeTimeout = 5000;
+/** How long a failed run waits for the warnings that could explain it. */
+const causeTimeoutMs = 5000;
 
 export interface LabsParts extends LabRecords {
   readonly engine: LabListing & NodeAccess;
@@ -41,7 +41,7 @@ export class Labs {
   readonly #recipes: Catalogue;
   readonly #now: () => Millis;
   readonly #records: LabRecords;
-  readonly #endings = new Endings();
+  readonly #exits = new Endings();
   readonly #recorder: Recorder;
   readonly #inventory: Inventory;
   readonly #watches = new Map<string, LabWatch>();
@@ -58,10 +58,10 @@ export class Labs {
       deps.engine,
       {
         event: (event) => {
-          this.#endings.note(event);
+          this.#exits.note(event);
           this.#recorder.engineEvent(event);
         },
-        found: (lab, found) => this.#found(lab, found),
+        found: (lab, found) => this.#handleListing(lab, found),
         listed: () => this.#listChanged(),
       },
       deps.scope,
@@ -79,16 +79,16 @@ export class Labs {
    * the engine does not respond, because an empty list would be wrong. Returns a function that unsubscribes.
    */
   watchList(onValue: (labs: readonly LabSummary[]) => void): () => void {
-    let isWanted = true;
+    let isSubscribed = true;
     // The listener is added after the listing. Otherwise an event of one engine would send it a list without the labs
     // of a slower one.
     void this.#inventory.lookAtAll().then(() => {
-      if (!isWanted) return;
+      if (!isSubscribed) return;
       this.#listeners.add(onValue);
       if (this.#inventory.missing.length === 0) onValue(this.#summaries());
     });
     return () => {
-      isWanted = false;
+      isSubscribed = false;
       this.#listeners.delete(onValue);
     };
   }
@@ -117,7 +117,10 @@ export class Labs {
     return this.#add(lab, { onView, onEnd, usage: false });
   }
 
-  /** The logical network of a lab that is being observed, or the one that it had at a moment. Null if there is none. */
+  /**
+   * Returns the logical network of a lab that is being observed, or the one that it had at a given time. Null if there
+   * is none.
+   */
   network(lab: string, at?: Millis): LogicalNetwork | null {
     return at === undefined ? (this.#watches.get(lab)?.network ?? null) : this.#recorder.pastNetwork(lab, at);
   }
@@ -137,43 +140,48 @@ export class Labs {
     return this.#recorder.subscribe(lab, onEvents);
   }
 
-  /** The lab as it was at a moment. Also works for a destroyed lab, as long as its events are watched. */
+  /** Returns the lab as it was at a given time. Also works for a destroyed lab, as long as its events are watched. */
   past(lab: string, at: Millis): PastView {
     return this.#recorder.past(lab, at);
   }
 
   /**
-   * One view, after every source answered or `timeout` milliseconds passed, with many or slow nodes more.
-   * @param options `warnings`: also wait for warnings that need some time or a measurement. Plans are made
-   * without them. `afresh`: with observers of its own, so that it shows what a new process would see.
+   * Returns one view, once every source has responded or `timeout` milliseconds have passed. The timeout is scaled up
+   * for many or slow nodes.
+   * @param options `warnings`: also wait for warnings that need some time or a measurement. Plans are made without
+   *   them. `afresh`: use separate observers, so that the view shows what a new process would see.
    * @throws LabError 'input/unknown' | 'engine/unreachable'
    */
   async inspect(lab: string, options: SettleOptions & { readonly afresh?: boolean }): Promise<LabView> {
     const found = await this.#refreshed(lab);
     const nodes = withTimeoutFactor(found.nodes, linksOf(found));
     const timeoutFactor = Math.max(1, nodes.length / 10, ...nodes.map((node) => node.timeoutFactor ?? 1));
-    const look = (watch: LabWatch) => settledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
-    if (options.afresh !== true) return look(this.#watch(lab));
-    const own = this.#newWatch(lab, new Endings(), new Recorder(this.#now, false));
-    own.setFound(found);
-    return look(own).finally(() => own.close());
+    const awaitView = (watch: LabWatch) =>
+      settledView(lab, watch, { ...options, timeout: options.timeout * timeoutFactor });
+    if (options.afresh !== true) return awaitView(this.#getWatch(lab));
+    const separateWatch = this.#newWatch(lab, new Endings(), new Recorder(this.#now, false));
+    separateWatch.setFound(found);
+    return awaitView(separateWatch).finally(() => separateWatch.close());
   }
 
   /**
-   * The warnings of its observers, also those that a view leaves out during a run.
+   * Returns the warnings of the product's observer, including those that a view leaves out during a run.
    * @throws LabError of {@link inspect}
    */
   async productWarnings(lab: string): Promise<readonly Warning[]> {
-    await this.inspect(lab, { timeout: causeTimeout, warnings: true });
-    return this.#watch(lab).productWarnings;
+    await this.inspect(lab, { timeout: causeTimeoutMs, warnings: true });
+    return this.#getWatch(lab).productWarnings;
   }
 
-  /** See {@link waitForView}. */
+  /** Waits until `unmet` returns null for a view of the lab; see {@link waitForView}. */
   waitFor(lab: string, unmet: (view: LabView) => string | null, options: WaitOptions): Promise<void> {
     return waitForView(lab, (watcher) => this.#add(lab, watcher), { ...options, unmet });
   }
 
-  /** The containers and networks of a lab. @throws LabError 'input/unknown' if there are none, 'engine/unreachable' */
+  /**
+   * Lists the containers and networks of a lab.
+   * @throws LabError 'input/unknown' if there are none, 'engine/unreachable'
+   */
   async find(lab: string): Promise<Found> {
     const found = await this.#engine.list(lab);
     if (found.missing.length > 0)
@@ -188,7 +196,7 @@ export class Labs {
   setRun(lab: string, runId: string | null, facts?: RunFacts): void {
     // The nodes that a run adds or removes are only stored for the next process if all labs are known.
     void this.#inventory.lookAtAll();
-    this.#watch(lab).setRun(runId, facts);
+    this.#getWatch(lab).setRun(runId, facts);
     this.#listChanged();
     // Podman has no events for removed networks.
     if (runId === null) void this.#inventory.refresh(lab);
@@ -212,18 +220,18 @@ export class Labs {
     this.#listeners.clear();
   }
 
-  /** Like {@link find}, and views go by the result. */
+  /** Like {@link find}, but also updates the inventory, so that views reflect the result. */
   async #refreshed(lab: string): Promise<Found> {
     await this.#inventory.refresh(lab);
     const found = this.#inventory.labs.get(lab);
     return found === undefined || found.missing.length > 0 ? this.find(lab) : found;
   }
 
-  #found(lab: string, found: Found): void {
+  #handleListing(lab: string, found: Found): void {
     this.#recorder.found(lab, found);
     const gone = found.nodes.length + found.networks.length === 0 && found.missing.length === 0;
     const watch = this.#watches.get(lab);
-    if (!gone) (watch ?? this.#watch(lab)).setFound(found);
+    if (!gone) (watch ?? this.#getWatch(lab)).setFound(found);
     else if (watch !== undefined && watch.runId === null) {
       this.#watches.delete(lab);
       watch.end(watch.hasExisted ? null : toWireError(unknownLab(lab)));
@@ -232,10 +240,10 @@ export class Labs {
     this.#listChanged();
   }
 
-  #watch(lab: string): LabWatch {
+  #getWatch(lab: string): LabWatch {
     const known = this.#watches.get(lab);
     if (known !== undefined) return known;
-    const watch = this.#newWatch(lab, this.#endings, this.#recorder);
+    const watch = this.#newWatch(lab, this.#exits, this.#recorder);
     this.#watches.set(lab, watch);
     const found = this.#inventory.labs.get(lab);
     if (found !== undefined) watch.setFound(found);
@@ -256,11 +264,11 @@ export class Labs {
   }
 
   #add(lab: string, watcher: Watcher): () => void {
-    const watch = this.#watch(lab);
+    const watch = this.#getWatch(lab);
     this.#inventory.include(lab);
-    const undo = watch.add(watcher);
+    const unsubscribe = watch.add(watcher);
     if (!this.#inventory.labs.has(lab)) void this.#endIfUnknown(lab, watch);
-    return undo;
+    return unsubscribe;
   }
 
   /**
@@ -282,7 +290,7 @@ export class Labs {
 
   #summaries(): readonly LabSummary[] {
     return [...this.#inventory.labs]
-      .map(([lab, found]) => labSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#endings))
+      .map(([lab, found]) => labSummary(lab, found, this.#watches.get(lab) ?? null, this.#recipes, this.#exits))
       .sort((a, b) => compareNames(a.name, b.name));
   }
 
@@ -292,6 +300,6 @@ export class Labs {
       this.#listTimer = null;
       const list = this.#summaries();
       for (const listener of [...this.#listeners]) listener(list);
-    }, listFrame);
+    }, listBatchMs);
   }
 }

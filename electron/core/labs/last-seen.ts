@@ -4,35 +4,35 @@ import type { Warning } from '../../../shared/model/warning.ts';
 import type { Found } from '../../engines/found.ts';
 import { isCut } from './lab-view.ts';
 
-/** What lists show of a lab from its last observation. */
+/** The part of a lab's last observation that the list of labs shows. */
 export interface LastSeen {
   readonly state: LabState;
-  /** Missing if a node has changed since, as are the warnings. */
+  /** Missing if a node has changed since. The same goes for `warnings`. */
   readonly databases?: readonly DatabaseView[];
   readonly warnings?: readonly Warning[];
   /** See `NodeView.outside`. */
   readonly outside: readonly string[];
   readonly saving?: Saving | undefined;
-  /** What the engine said about the nodes at that time. Only for comparisons. */
+  /** A fingerprint of the nodes' states at that time, to detect changes. */
   readonly nodeStates: string;
 }
 
-/** @param found what the view was made from */
+/** Extracts from a view what the list of labs needs. @param found the listing that the view was made from */
 export function lastSeenOf({ state, databases, warnings, saving, nodes }: LabView, found: Found): LastSeen {
   const outside = nodes.filter((node) => node.outside).map(({ name }) => name);
-  return { state, databases, warnings, outside, saving, nodeStates: statesOf(found) };
+  return { state, databases, warnings, outside, saving, nodeStates: fingerprintNodes(found) };
 }
 
 /**
- * What still holds for a lab that nobody observes. A node that was stopped, paused, cut or restarted since makes the
- * old headline wrong.
+ * Returns the part of the last observation that still holds for a lab that is no longer observed. A node that was
+ * stopped, paused, disconnected or restarted since makes the old headline wrong.
  */
-export function stillKnown(seen: LastSeen, found: Found): LastSeen {
-  const { state, outside, nodeStates } = seen;
-  return nodeStates === statesOf(found) ? seen : { state, outside, nodeStates };
+export function stillKnown(lastSeen: LastSeen, found: Found): LastSeen {
+  const { state, outside, nodeStates } = lastSeen;
+  return nodeStates === fingerprintNodes(found) ? lastSeen : { state, outside, nodeStates };
 }
 
-const statesOf = ({ nodes }: Found): string =>
+const fingerprintNodes = ({ nodes }: Found): string =>
   nodes
     .map((node) => `${node.id} ${node.state} ${node.since} ${isCut(node)}`)
     .toSorted()

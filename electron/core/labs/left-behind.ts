@@ -14,7 +14,7 @@ export function withNodeNames(view: LabView, subnets: Subnets): LabView {
   const names = new Map<string, string>();
   for (let number = nodeLimits.min; number <= nodeLimits.max; number++) {
     const { node, address } = placeOf(`node-${number}`, subnets);
-    for (const each of Object.values(address)) names.set(each, node);
+    for (const ip of Object.values(address)) names.set(ip, node);
   }
   const databases = view.databases.map((database) => ({
     ...database,
@@ -35,15 +35,17 @@ export function withNodeNames(view: LabView, subnets: Subnets): LabView {
  */
 export function hasContainer(
   { nodes }: Pick<Found, 'nodes'>,
-  { address, node: known }: Pick<MemberView, 'address' | 'node'>,
+  { address, node: memberNode }: Pick<MemberView, 'address' | 'node'>,
 ): boolean {
-  return nodes.some((node) => node.node === known || [...labelledAddresses(node).values()].includes(hostOf(address)));
+  return nodes.some(
+    (node) => node.node === memberNode || [...labelledAddresses(node).values()].includes(hostOf(address)),
+  );
 }
 
 /**
- * Nodes that the cluster still counts although their container was removed by hand. These are members in the
- * product's list, and database servers. The leader's list of servers is used if there is a leader, because a
- * server that has just joined can still list removed ones.
+ * Lists the nodes that the cluster still counts although their container was removed by hand. These are members in the
+ * product's list, and database servers. The leader's list of servers is used if there is a leader, because a server
+ * that has just joined can still list removed ones.
  */
 export function membersWithoutContainer(found: Found, view: LabView): readonly string[] {
   const servers = view.databases.flatMap(({ replicas }) => {

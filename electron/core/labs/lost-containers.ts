@@ -11,34 +11,34 @@ import { hasContainer, withNodeNames } from './left-behind.ts';
  */
 export function withLostContainers(view: LabView, found: Found, subnets: Subnets): LabView {
   if (view.runId !== null || found.nodes.length === 0) return view;
-  const there = new Set(found.nodes.map(({ node }) => node));
-  for (const member of view.members) if (hasContainer(found, member)) there.add(member.name);
-  const lost = countedNodes(view, subnets).filter((name) => !there.has(name));
+  const existing = new Set(found.nodes.map(({ node }) => node));
+  for (const member of view.members) if (hasContainer(found, member)) existing.add(member.name);
+  const lost = countedNodes(view, subnets).filter((name) => !existing.has(name));
   if (lost.length === 0) return view;
   return {
     ...view,
     state: 'incomplete',
-    warnings: [...lost.map((name) => warning(view.name, name)), ...view.warnings],
+    warnings: [...lost.map((name) => buildWarning(view.name, name)), ...view.warnings],
   };
 }
 
 /**
- * Members according to the product's list or, if that does not respond, according to its databases. Empty if
+ * Lists the members according to the product's list or, if that does not respond, according to its databases. Empty if
  * neither responds.
  */
 export function countedNodes(view: LabView, subnets: Subnets): readonly string[] {
   const listed = view.members.some(({ answers }) => answers)
     ? view.members.map(({ name }) => name)
-    : servers(view, subnets);
+    : listServerNodes(view, subnets);
   return [...new Set(listed)].toSorted();
 }
 
-const servers = (view: LabView, subnets: Subnets) =>
+const listServerNodes = (view: LabView, subnets: Subnets) =>
   withNodeNames(view, subnets)
     .databases.flatMap(({ replicas }) => replicas)
     .flatMap((replica) => replica.servers.flatMap(({ node }) => node ?? []));
 
-const warning = (lab: string, node: string): Warning => ({
+const buildWarning = (lab: string, node: string): Warning => ({
   code: 'member/no-container',
   message: `${node} is a member, but its container is missing.`,
   fix: `Finish ${lab} to create the container again with its data. If the data is lost, remove ${node}.`,

@@ -9,29 +9,28 @@ import { joinAdvice } from '../observers/quorum-remedies.ts';
 import { noRole } from '../../../shared/model/members.ts';
 
 /**
- * Milliseconds after its start in which a node may still be joining, maybe by another process. A join takes a
- * few seconds.
+ * How long after its start a node may still be joining, possibly driven by another process. A join takes a few seconds.
  */
-const joinTime = 10_000;
+const joinGraceMs = 10_000;
 
 /**
- * The members according to the product or, if it has no list, according to its databases. Null while neither
+ * Returns the members according to the product or, if it has no list, according to its databases. Null while neither
  * responds.
  */
 export function memberNodes(observations: Observations): ReadonlySet<string> | null {
   const { members = [], databases, clients = [], otherMembers = [], possibleMembers = [] } = observations;
   if (members.some((member) => member.answers))
     return new Set([...members.filter(({ role }) => role !== noRole).map(({ name }) => name), ...possibleMembers]);
-  // If every server responds and none has a copy, there are no members.
-  const copies = databases.flatMap(({ replicas }) => replicas);
-  if (copies.length > 0 && copies.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
+  // If every server responds and none has a replica, there are no members.
+  const allReplicas = databases.flatMap(({ replicas }) => replicas);
+  if (allReplicas.length > 0 && allReplicas.every(({ kind, answers }) => answers && kind === 'none')) return new Set();
   const quorums = databases.map(quorumOf);
   if (members.length > 0 || quorums.length === 0 || quorums.some((quorum) => quorum.state === 'unknown')) return null;
   return new Set([...quorums.flatMap((quorum) => quorum.members), ...clients, ...otherMembers]);
 }
 
 /**
- * The nodes that are known not to be members. Also compares addresses, because users can choose any member
+ * Returns the nodes that are known not to be members. Also compares addresses, because users can choose any member
  * names when they form a cluster by hand.
  */
 export function outsideNodes(nodes: readonly FoundNode[], observations: Observations | null): ReadonlySet<string> {
@@ -62,12 +61,12 @@ export function nonMemberWarnings(
   if (members === null || members.size === 0) return [];
   const known = new Set([
     ...(observations.members ?? []).map(({ name }) => name),
-    ...observations.warnings.flatMap(({ code, node }) => (isAboutStranger(code) ? (node ?? []) : [])),
+    ...observations.warnings.flatMap(({ code, node }) => (isNonMemberCode(code) ? (node ?? []) : [])),
   ]);
   return nodes
     .filter(({ node }) => !members.has(node) && !known.has(node))
     .filter(({ state, since, labels }) => {
-      return state === 'running' && auxiliaryRole(labels) === null && now - (since ?? 0) >= joinTime;
+      return state === 'running' && auxiliaryRole(labels) === null && now - (since ?? 0) >= joinGraceMs;
     })
     .map(({ node }) => ({
       code: 'node/not-a-member',
@@ -78,6 +77,6 @@ export function nonMemberWarnings(
 }
 
 /** Whether a warning of an observer is about a node that is not a member, or not any more. */
-function isAboutStranger(code: string): boolean {
+function isNonMemberCode(code: string): boolean {
   return ['node/not-a-member', 'node/removed', 'replica/kicked'].includes(code);
 }

@@ -10,25 +10,28 @@ import { repairsOf } from '../../../shared/verdict/repairs.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 import type { Lasts } from '../observers/lasting.ts';
 
-/** Milliseconds that a state must last. A supervisor restarts a server, and an election ends, in less. */
-const delay = 2000;
+/** How long a state must persist to get a warning. A supervisor restarts a server, and an election ends, in less. */
+const debounceMs = 2000;
 
-const aboutSize: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
+const sizeCodes: readonly Warning['code'][] = ['lab/at-risk', 'database/even-voters'];
 
 /**
- * Completes the warnings of a product, so that whatever is not green has one that names the node, and says if no repair
- * is known.
- * @param actions of the recipe
+ * Adds generic warnings where the recipe gave none, so that every amber or red headline has a warning that names the
+ * node, and says so if no repair is known.
+ * @param actions the recipe's actions
  */
-export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[], lasts: Lasts): LabView {
-  const isAtRest = view.nodes.every(({ state }) => state !== 'running' && state !== 'paused');
-  if (!view.observed || view.state === 'forming' || isAtRest) return view;
-  const named = { ...view, warnings: [...view.warnings, ...awayWarnings(view), ...silentWarnings(view, lasts)] };
-  const { mark, text, detail, healthy, cells } = verdictOf(named, view.at);
-  if (mark !== 'warn' && mark !== 'danger') return named;
-  // Advice on the size of a quorum repairs no fault.
-  const faults = healthy ? named.warnings : named.warnings.filter(({ code }) => !aboutSize.includes(code));
-  const hasAdvice = faults.some(({ fix }) => fix !== undefined) || repairsOf(named, actions).length > 0;
+export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[], hasPersisted: Lasts): LabView {
+  const isStopped = view.nodes.every(({ state }) => state !== 'running' && state !== 'paused');
+  if (!view.observed || view.state === 'forming' || isStopped) return view;
+  const warned = {
+    ...view,
+    warnings: [...view.warnings, ...unavailableNodeWarnings(view), ...unresponsiveServerWarnings(view, hasPersisted)],
+  };
+  const { mark, text, detail, healthy, cells } = verdictOf(warned, view.at);
+  if (mark !== 'warn' && mark !== 'danger') return warned;
+  // Advice on the size of a quorum does not repair a fault, so it does not count for an unhealthy lab.
+  const faults = healthy ? warned.warnings : warned.warnings.filter(({ code }) => !sizeCodes.includes(code));
+  const hasAdvice = faults.some(({ fix }) => fix !== undefined) || repairsOf(warned, actions).length > 0;
   const isTooSmall = healthy && cells.every(({ quorum }) => quorum.members.length < 3) && detail === '';
   const advice = hasAdvice
     ? {}
@@ -40,16 +43,17 @@ export function withMissingWarnings(view: LabView, actions: readonly ActionInfo[
             : 'No repair is known.',
       };
   if (faults.length > 0)
-    return { ...named, warnings: named.warnings.map((one) => (one === faults[0] ? { ...one, ...advice } : one)) };
-  if (!healthy && !lasts('headline', delay)) return named;
+    return { ...warned, warnings: warned.warnings.map((one) => (one === faults[0] ? { ...one, ...advice } : one)) };
+  if (!healthy && !hasPersisted('headline', debounceMs)) return warned;
   const message = `${text}${detail === '' ? '' : `: ${detail}`}.`;
-  return { ...named, warnings: [{ code: 'lab/at-risk', message, ...advice }, ...named.warnings] };
+  return { ...warned, warnings: [{ code: 'lab/at-risk', message, ...advice }, ...warned.warnings] };
 }
 
 /**
- * The repairs beside the headline bring these nodes back, since only they know which start would make a second primary.
+ * Returns warnings for stopped, paused or disconnected nodes that have none yet. They carry no remedy: the repairs
+ * beside the headline bring these nodes back, since only they check for a second primary.
  */
-function awayWarnings({ nodes, warnings }: LabView): readonly Warning[] {
+function unavailableNodeWarnings({ nodes, warnings }: LabView): readonly Warning[] {
   const unnamed = nodes.filter(({ name }) => warnings.every(({ node }) => node !== name));
   return awayWords(unnamed).map(({ nodes: [node = '', other], words }) => ({
     code: 'node/away',
@@ -58,12 +62,13 @@ function awayWarnings({ nodes, warnings }: LabView): readonly Warning[] {
   }));
 }
 
-/** One for each running node with servers that say nothing. */
-function silentWarnings({ nodes, databases, warnings }: LabView, lasts: Lasts): readonly Warning[] {
-  // A voter beyond a cut can hang until it reaches the others again.
-  const isSilent = ({ kind, answers, asking, cutFrom }: Replica) =>
+/** Returns a warning for each running node whose servers are stopped or unresponsive. */
+function unresponsiveServerWarnings({ nodes, databases, warnings }: LabView, hasPersisted: Lasts): readonly Warning[] {
+  // A voter that is cut off can be unresponsive until it reaches the others again.
+  const isUnresponsive = ({ kind, answers, asking, cutFrom }: Replica) =>
     !answers && asking !== true && (kind === 'stopped' || (kind === 'unknown' && cutFrom === undefined));
-  // A manager stops everything on a node that a cut keeps out of its group. The warning about the cut says enough.
+  // A cluster manager stops everything on a node that a cut keeps out of its group. The warning about the cut covers
+  // that.
   const leftOut = databases
     .filter(({ traits }) => traits.needsAllLinks === true)
     .flatMap((group) => {
@@ -73,18 +78,18 @@ function silentWarnings({ nodes, databases, warnings }: LabView, lasts: Lasts): 
   const isUsable = ({ name, state, cut, outside }: NodeView) =>
     state === 'running' && !cut && outside !== true && !leftOut.some(({ node }) => node === name);
   return nodes.filter(isUsable).flatMap(({ name }): readonly Warning[] => {
-    const silent = databases.flatMap(({ id, short, replicas }) =>
-      replicas.filter((one) => one.node === name && isSilent(one)).map(({ kind }) => ({ id, short, kind })),
+    const unresponsive = databases.flatMap(({ id, short, replicas }) =>
+      replicas.filter((one) => one.node === name && isUnresponsive(one)).map(({ kind }) => ({ id, short, kind })),
     );
-    const isNamed = warnings.some(
+    const hasWarning = warnings.some(
       ({ node, database, peers }) =>
-        node === name && peers === undefined && silent.some(({ id }) => id === (database ?? id)),
+        node === name && peers === undefined && unresponsive.some(({ id }) => id === (database ?? id)),
     );
-    if (silent.length === 0 || !lasts(`silent ${name}`, delay) || isNamed) return [];
-    const state = silent.every(({ kind }) => kind === 'stopped')
-      ? `${plural(silent.length, 'is', 'are')} not running`
-      : `${plural(silent.length, 'does', 'do')} not respond`;
-    const message = `${listed(silent.map(({ short }) => short))} ${state} on ${name}.`;
+    if (unresponsive.length === 0 || !hasPersisted(`silent ${name}`, debounceMs) || hasWarning) return [];
+    const state = unresponsive.every(({ kind }) => kind === 'stopped')
+      ? `${plural(unresponsive.length, 'is', 'are')} not running`
+      : `${plural(unresponsive.length, 'does', 'do')} not respond`;
+    const message = `${listed(unresponsive.map(({ short }) => short))} ${state} on ${name}.`;
     return [{ code: 'replica/stopped', message, node: name }];
   });
 }

@@ -1,39 +1,39 @@
 /**
- * Finds out which response about an object is the newest, because responses to parallel requests can arrive in any
- * order.
+ * Tracks which response about an object is the newest, because responses to parallel requests can arrive in any order.
+ * Requests get increasing sequence numbers.
  */
 export class NewestAnswers {
-  #asked = 0;
-  #waiting = 0;
-  /** By id: the number of the newest request whose response was used; infinite for removed objects. */
-  readonly #taken = new Map<string, number>();
+  #lastSequence = 0;
+  #inFlight = 0;
+  /** By object id: the sequence number of the newest request whose response was used; infinite for removed objects. */
+  readonly #accepted = new Map<string, number>();
 
-  /** Makes one request; `question` gets its number. */
-  async ask(question: (asked: number) => Promise<void>): Promise<void> {
-    this.#waiting++;
+  /** Runs one request, passing it its sequence number. */
+  async ask(request: (sequence: number) => Promise<void>): Promise<void> {
+    this.#inFlight++;
     try {
-      await question(++this.#asked);
+      await request(++this.#lastSequence);
     } finally {
-      this.#waiting--;
-      // All later requests are newer than the ones so far.
-      if (this.#waiting === 0) this.#taken.clear();
+      this.#inFlight--;
+      // With no request in flight, every future one is newer, so the numbers can be forgotten.
+      if (this.#inFlight === 0) this.#accepted.clear();
     }
   }
 
-  /** Whether a newer response than the one to this request was used. */
-  isNewer(id: string, asked: number): boolean {
-    return (this.#taken.get(id) ?? 0) > asked;
+  /** Whether the response to a later request has already been used for this object. */
+  isNewer(id: string, sequence: number): boolean {
+    return (this.#accepted.get(id) ?? 0) > sequence;
   }
 
   /** Returns whether this response is the newest, and remembers it if so. */
-  take(id: string, asked: number): boolean {
-    if (this.isNewer(id, asked)) return false;
-    this.#taken.set(id, asked);
+  take(id: string, sequence: number): boolean {
+    if (this.isNewer(id, sequence)) return false;
+    this.#accepted.set(id, sequence);
     return true;
   }
 
   /** Ignores the responses to all current requests for a removed object. */
   gone(id: string): void {
-    if (this.#waiting > 0) this.#taken.set(id, Number.POSITIVE_INFINITY);
+    if (this.#inFlight > 0) this.#accepted.set(id, Number.POSITIVE_INFINITY);
   }
 }

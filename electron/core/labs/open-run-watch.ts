@@ -3,24 +3,24 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import { isAboutSetUp } from './lab-view.ts';
 
-/** Milliseconds between two questions while there is such a run. No engine reports that a snapshot was removed. */
-const interval = 3000;
+/** The poll interval while there is such a run. No engine reports that a snapshot was removed. */
+const pollIntervalMs = 3000;
 
 /**
- * Knows whether an observed lab has an open trial or change that is not a run of this backend. It looks for a new one
- * only when the nodes or links change.
+ * Tracks whether an observed lab has an unfinished trial or change that is not a run of this backend: one of another
+ * process, or an interrupted one. It checks for a new one only when the nodes or links change.
  */
 export class OpenRunWatch {
-  /** Undefined until the first answer. */
+  /** The warning about that run, or null if there is none. Undefined until the initial poll has finished. */
   #warning: Warning | null | undefined;
-  #isAsking = false;
-  #asksAgain = false;
+  #isPolling = false;
+  #pollsAgain = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
 
-  /** @param assumed what holds until the first answer, if anything is known */
+  /** @param assumed null to assume that there is no such run until the initial poll has finished */
   constructor(
-    private readonly ask: () => Promise<Warning | null>,
+    private readonly readWarning: () => Promise<Warning | null>,
     private readonly onChange: () => void,
     assumed?: null,
   ) {
@@ -31,10 +31,10 @@ export class OpenRunWatch {
     return this.#warning !== undefined;
   }
 
-  /** Asks again. */
+  /** Polls now, or again after the poll that is in progress. */
   look(): void {
-    this.#asksAgain = this.#isAsking;
-    if (!this.#isAsking) void this.#look();
+    this.#pollsAgain = this.#isPolling;
+    if (!this.#isPolling) void this.#pollOnce();
   }
 
   close(): void {
@@ -43,8 +43,8 @@ export class OpenRunWatch {
   }
 
   /**
-   * Adds the warning. An interrupted proof makes a lab incomplete, so it is not known to be complete before the first
-   * answer.
+   * Adds the warning to a view. An interrupted proof makes a lab incomplete, so it is not known to be complete before
+   * the initial poll.
    */
   mark(view: LabView): LabView {
     const warning = this.#warning;
@@ -58,22 +58,22 @@ export class OpenRunWatch {
     return { ...view, state, warnings: [warning, ...view.warnings] };
   }
 
-  async #look(): Promise<void> {
+  async #pollOnce(): Promise<void> {
     clearTimeout(this.#timer);
-    this.#isAsking = true;
+    this.#isPolling = true;
     const before = this.#warning;
     try {
-      this.#warning = await this.ask();
+      this.#warning = await this.readWarning();
     } catch (error) {
-      // The nodes show that their engine does not respond.
+      // Ignore the error: the nodes' states already show that their engine does not respond.
       if (!(error instanceof LabError)) throw error;
       this.#warning ??= null;
     } finally {
-      this.#isAsking = false;
+      this.#isPolling = false;
     }
     if (this.#isClosed) return;
     if (JSON.stringify(before) !== JSON.stringify(this.#warning)) this.onChange();
-    if (this.#asksAgain) this.look();
-    else if (this.#warning !== null) this.#timer = setTimeout(() => this.look(), interval).unref();
+    if (this.#pollsAgain) this.look();
+    else if (this.#warning !== null) this.#timer = setTimeout(() => this.look(), pollIntervalMs).unref();
   }
 }

@@ -8,50 +8,60 @@ import { isCut } from './lab-view.ts';
 import { PastViews } from './past-views.ts';
 import { ViewChanges } from './view-changes.ts';
 
-/** Events kept per lab. The oldest are dropped first. */
+/** The number of events stored per lab. The oldest are dropped first. */
 export const recordLimit = 5000;
 
-/** Milliseconds. An event that seems to be older when a view shows it comes from an engine with another clock. */
-const longestDelay = 3000;
-
-/** Ports and rules kept per lab, in all its past networks together. The oldest networks are dropped first. */
-const rowLimit = 40_000;
+/**
+ * The longest plausible delay between an event and the view that shows it. An event that seems older comes from an
+ * engine with a different clock.
+ */
+const maxEventDelayMs = 3000;
 
 /**
- * The history of one lab's logical network. It is kept apart from the views, because it is larger and changes less
- * often.
+ * The number of ports and rules stored per lab, in all its past networks together. The oldest networks are dropped
+ * first.
+ */
+const maxNetworkRows = 40_000;
+
+/**
+ * The history of one lab's logical network. It is stored separately from the views, because it is larger and changes
+ * less often.
  */
 export class PastNetworks {
-  readonly #kept: { readonly at: Millis; readonly network: LogicalNetwork | null }[] = [];
+  readonly #networks: { readonly at: Millis; readonly network: LogicalNetwork | null }[] = [];
   #rows = 0;
 
-  constructor(private readonly limit = rowLimit) {}
+  constructor(private readonly limit = maxNetworkRows) {}
 
-  /** @param network null if the lab is not observed from now on */
+  /** Stores a network if it has changed. @param network null if the lab is not observed from now on */
   keep(network: LogicalNetwork | null, at: Millis): void {
-    if (network === (this.#kept.at(-1)?.network ?? null)) return;
-    this.#kept.push({ at, network });
-    this.#rows += rowsOf(network);
-    while (this.#rows > this.limit && this.#kept.length > 1) this.#rows -= rowsOf(this.#kept.shift()?.network ?? null);
+    if (network === (this.#networks.at(-1)?.network ?? null)) return;
+    this.#networks.push({ at, network });
+    this.#rows += countRows(network);
+    while (this.#rows > this.limit && this.#networks.length > 1)
+      this.#rows -= countRows(this.#networks.shift()?.network ?? null);
   }
 
-  /** Null if the lab was not observed at that moment, or that network was already dropped. */
+  /**
+   * Returns the network at a given time. Null if the lab was not observed then, or that network was already dropped.
+   */
   at(moment: Millis): LogicalNetwork | null {
-    return this.#kept.findLast(({ at }) => at <= moment)?.network ?? null;
+    return this.#networks.findLast(({ at }) => at <= moment)?.network ?? null;
   }
 }
 
 interface LabRecord {
   events: LabEvent[];
   readonly listeners: Set<(events: readonly LabEvent[]) => void>;
-  /** Not yet sent to the listeners. */
+  /** The events that have not been sent to the listeners yet. */
   fresh: LabEvent[];
   changes: ViewChanges | null;
   readonly past: PastViews;
   readonly networks: PastNetworks;
   cut: ReadonlyMap<string, boolean>;
   /**
-   * The nodes that run in the last view, with the time of the engine's event if they have died or were paused since.
+   * The nodes that were running in the last view, each with the time of the engine's event if it has exited or was
+   * paused since.
    */
   running: Map<string, Millis | null>;
 }
@@ -64,7 +74,7 @@ interface LabRecord {
 export class Recorder {
   readonly #records = new Map<string, LabRecord>();
 
-  /** @param keepsPast false: only events are kept */
+  /** @param keepsPast if false, only events are stored, and no past views or networks */
   constructor(
     private readonly now: () => Millis,
     private readonly keepsPast = true,
@@ -89,22 +99,28 @@ export class Recorder {
   }
 
   /** Records that the observation of a lab starts or ends. */
-  observing(lab: string, on: boolean): void {
+  observing(lab: string, isObserving: boolean): void {
     const record = this.#record(lab);
-    if (on === (record.changes !== null)) return;
-    record.changes = on ? new ViewChanges() : null;
-    if (!on) {
+    if (isObserving === (record.changes !== null)) return;
+    record.changes = isObserving ? new ViewChanges() : null;
+    if (!isObserving) {
       record.running.clear();
       record.past.pause(this.now());
       record.networks.keep(null, this.now());
     }
-    this.add(lab, { type: 'recorder', action: on ? 'start' : 'stop', actor_id: lab, actor_name: lab, attributes: {} });
+    this.add(lab, {
+      type: 'recorder',
+      action: isObserving ? 'start' : 'stop',
+      actor_id: lab,
+      actor_name: lab,
+      attributes: {},
+    });
   }
 
   view(view: LabView, network: LogicalNetwork | null = null): void {
     const record = this.#record(view.name);
     if (record.changes === null) return;
-    const since = sinceOf(view, record.running);
+    const since = getValidFrom(view, record.running);
     const running = view.nodes.filter(({ state }) => state === 'running');
     record.running = new Map(running.map(({ name }) => [name, record.running.get(name) ?? null]));
     if (this.keepsPast) {
@@ -114,7 +130,7 @@ export class Recorder {
     for (const draft of record.changes.next(view)) this.add(view.name, draft);
   }
 
-  /** The lab as it was at a moment. */
+  /** Returns the lab as it was at a given time. */
   past(lab: string, at: Millis): PastView {
     const now = this.now();
     return this.#records.get(lab)?.past.at(at, now) ?? { view: null, from: null, until: now };
@@ -137,13 +153,13 @@ export class Recorder {
   found(lab: string, found: Found): void {
     const record = this.#record(lab);
     // The networks of a new node are connected one after the other. That is not a restore.
-    const made = found.nodes.filter((node) => node.state !== 'created');
-    const cut = new Map(made.map((node) => [node.id, isCut(node)]));
-    for (const node of made) {
-      const was = record.cut.get(node.id);
-      const is = cut.get(node.id) ?? false;
-      if (was === undefined || was === is || node.state === 'unreachable') continue;
-      const action = is ? 'cut' : 'restore';
+    const startedNodes = found.nodes.filter((node) => node.state !== 'created');
+    const cut = new Map(startedNodes.map((node) => [node.id, isCut(node)]));
+    for (const node of startedNodes) {
+      const wasCut = record.cut.get(node.id);
+      const isCutNow = cut.get(node.id) ?? false;
+      if (wasCut === undefined || wasCut === isCutNow || node.state === 'unreachable') continue;
+      const action = isCutNow ? 'cut' : 'restore';
       this.add(lab, { type: 'node', action, actor_id: node.id, actor_name: node.node, attributes: {} });
     }
     record.cut = cut;
@@ -184,15 +200,15 @@ export class Recorder {
 }
 
 /**
- * From when a view is valid. An event has the engine's time, and a view shows it a little later. In between, the past
- * must not show the node as running.
+ * Returns the time from which a view is valid. A view shows a node's exit a little after the engine's event, so it is
+ * backdated to that event: the past must not show the node as running in between.
  */
-function sinceOf({ at, nodes }: LabView, running: LabRecord['running']): Millis {
+function getValidFrom({ at, nodes }: LabView, running: LabRecord['running']): Millis {
   const halted = nodes.flatMap(({ name, state }) => (state === 'running' ? [] : (running.get(name) ?? [])));
-  return Math.min(at, ...halted.filter((time) => at - time <= longestDelay));
+  return Math.min(at, ...halted.filter((time) => at - time <= maxEventDelayMs));
 }
 
-function rowsOf(network: LogicalNetwork | null): number {
+function countRows(network: LogicalNetwork | null): number {
   if (network === null) return 1;
   const { switches, routers, acls } = network;
   return [...switches, ...routers].reduce((sum, { ports }) => sum + 1 + ports.length, 1 + acls.length);

@@ -4,7 +4,7 @@ import type { Found } from '../../engines/found.ts';
 import { label } from '../../engines/labels.ts';
 import { parsed } from '../../lib/state/state-file.ts';
 
-/** The request that a lab was deployed with, from its labels. @throws LabError 'source/unreadable' */
+/** Reads the request that a lab was deployed with from its labels. @throws LabError 'source/unreadable' */
 export function requestOf(lab: string, found: Found | null): LabRequest {
   const spec = [...(found?.nodes ?? []), ...(found?.networks ?? [])]
     .map(({ labels }) => labels[label.spec])
@@ -19,7 +19,7 @@ export function requestOf(lab: string, found: Found | null): LabRequest {
   }
 }
 
-/** The request in the labels of one object. Null if it cannot be read. */
+/** Parses the request in the labels of one container or network. Null if it cannot be read. */
 export function labelledSpec(labels: Readonly<Record<string, string>>): LabRequest | null {
   const value = parsed(labels[label.spec] ?? '');
   return typeof value === 'object' ? (value as LabRequest | null) : null;

@@ -5,11 +5,12 @@ import { knownRecipeOf, type Catalogue } from '../recipes/catalogue.ts';
 import { labelledRequest } from './lab-view.ts';
 import type { Labs } from './labs.ts';
 
-/** Milliseconds to wait for the servers to say who leads. */
-const rolesTimeout = 10_000;
+/** How long to wait for the servers to report who leads. */
+const rolesTimeoutMs = 10_000;
 
 /**
- * The nodes that names and roles mean now. The servers are only asked if there is a role among the words.
+ * Resolves a command's node arguments, which are names or roles such as `leader`, to nodes. The servers are only
+ * queried if there is a role among them.
  * @throws LabError 'input/unknown' | 'input/invalid' | 'engine/*'
  */
 export async function resolveWords(
@@ -18,12 +19,12 @@ export async function resolveWords(
 ): Promise<readonly Resolved[]> {
   const found = await labs.find(lab);
   const nodes = found.nodes.map(({ node }) => ({ name: node }));
-  const others = words.filter((word) => !nodes.some(({ name }) => name === word));
-  // A member whose container is gone can still be removed, so the command decides about its name.
-  if (others.every(isNumbered)) return words.map((node) => ({ node, says: null }));
+  const unmatched = words.filter((word) => !nodes.some(({ name }) => name === word));
+  // A member whose container is gone can still be removed, so any `node-N` is passed on for the command to check.
+  if (unmatched.every(isNumbered)) return words.map((node) => ({ node, says: null }));
   const databases = knownRecipeOf(recipes, labelledRequest(lab, found), found)?.info.databases ?? [];
-  const unknown = others.find((word) => roleOf(word, databases) === undefined);
+  const unknown = unmatched.find((word) => roleOf(word, databases) === undefined);
   if (unknown !== undefined) throw unknownWord({ name: lab, nodes, databases }, unknown);
-  const view = await labs.inspect(lab, { timeout: rolesTimeout, usage: false });
+  const view = await labs.inspect(lab, { timeout: rolesTimeoutMs, usage: false });
   return resolveNodes(view, words, { database: port === undefined ? undefined : databaseAt(view, port) });
 }

@@ -4,20 +4,20 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import { verdictOf } from '../../../shared/verdict/verdict.ts';
 
 /**
- * In ms. `ask`: between two questions, since no engine reports the end. `recover`: for the servers to respond again
- * afterwards.
+ * `poll`: the interval between checks whether the snapshot has finished, which no engine reports. `recover`: how long
+ * the servers get to respond again afterwards.
  */
-const times = { ask: 1000, recover: 15_000 } as const;
+const timesMs = { poll: 1000, recover: 15_000 } as const;
 
-/** A snapshot for which a process of this machine has paused the nodes. */
+/** A snapshot in progress, for which a process of this machine has paused the nodes. */
 export interface Taking {
   readonly name: string;
   readonly since: Millis;
-  /** It is a run of its own in this backend, which the flight recorder knows already. */
+  /** True if it is a run of this backend, which the flight recorder already knows. */
   readonly isOwnRun: boolean;
 }
 
-interface Parts {
+interface SnapshotMaskDependencies {
   readonly ask: () => Promise<Taking | null>;
   readonly onChange: () => void;
   readonly onTaking: (edge: 'start' | 'end', taking: Taking) => void;
@@ -25,37 +25,44 @@ interface Parts {
 }
 
 /**
- * Marks the views in which a lab only looks broken because a snapshot has paused its nodes, and gives them the warnings
- * from before.
+ * Masks the outage that taking a snapshot causes by pausing a lab's nodes. Until the lab has recovered, its views are
+ * marked as `saving`, and get the warnings from before the snapshot.
  */
 export class SnapshotCalm {
-  /** The last complete view before it. */
+  /** The last complete view before the snapshot. */
   #before: LabView | null = null;
   #paused: readonly string[] = [];
-  #taking: Taking | null = null;
+  #snapshot: Taking | null = null;
   #endedAt: Millis = 0;
-  #isAsking = false;
+  #isPolling = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(private readonly parts: Parts) {}
+  constructor(private readonly dependencies: SnapshotMaskDependencies) {}
 
   /** False while it is not known why a node is paused. No view is sent then. */
   get isKnown(): boolean {
-    return !this.#isAsking || this.#taking !== null;
+    return !this.#isPolling || this.#snapshot !== null;
   }
 
-  /** To be called with each list of the engine. */
+  /** To be called with each list of nodes from the engine. Checks for a snapshot if a node was newly paused. */
   follow(nodes: readonly { readonly id: string; readonly state: string }[]): void {
     const before = this.#paused;
     this.#paused = nodes.filter(({ state }) => state === 'paused').map(({ id }) => id);
-    if (this.#taking === null && !this.#isAsking && this.#paused.some((id) => !before.includes(id))) void this.#look();
+    if (this.#snapshot === null && !this.#isPolling && this.#paused.some((id) => !before.includes(id)))
+      void this.#poll();
   }
 
-  /** @param isSettled every source has responded, or was given up */
+  /**
+   * Returns the view, masked if a snapshot is the cause of its state.
+   * @param isSettled every source has responded or timed out
+   */
   mark(view: LabView, isSettled: boolean): LabView {
     const before = this.#before;
-    if (this.#taking === null && (view.at - this.#endedAt > times.recover || (isSettled && isBack(before, view)))) {
+    if (
+      this.#snapshot === null &&
+      (view.at - this.#endedAt > timesMs.recover || (isSettled && hasRecovered(before, view)))
+    ) {
       this.#endedAt = 0;
       if (this.isKnown && isSettled) this.#before = view;
       return view;
@@ -69,34 +76,39 @@ export class SnapshotCalm {
     clearTimeout(this.#timer);
   }
 
-  async #look(): Promise<void> {
-    const { ask, onChange, onTaking, now } = this.parts;
-    const before = this.#taking;
-    this.#isAsking = true;
+  async #poll(): Promise<void> {
+    const { ask, onChange, onTaking, now } = this.dependencies;
+    const before = this.#snapshot;
+    this.#isPolling = true;
     try {
-      this.#taking = await ask();
+      this.#snapshot = await ask();
     } catch (error) {
-      // The nodes show that their engine does not respond.
+      // Ignore the error: the nodes' states already show that their engine does not respond.
       if (!(error instanceof LabError)) throw error;
-      this.#taking = null;
+      this.#snapshot = null;
     } finally {
-      this.#isAsking = false;
+      this.#isPolling = false;
     }
     if (this.#isClosed) return;
-    if (before === null && this.#taking !== null) onTaking('start', this.#taking);
-    if (before !== null && this.#taking === null) {
+    if (before === null && this.#snapshot !== null) onTaking('start', this.#snapshot);
+    if (before !== null && this.#snapshot === null) {
       onTaking('end', before);
       this.#endedAt = now();
     }
-    const next = this.#taking === null ? onChange : () => void this.#look();
-    if (before !== null || this.#taking !== null)
-      this.#timer = setTimeout(next, this.#taking === null ? times.recover + 1 : times.ask).unref();
+    const next = this.#snapshot === null ? onChange : () => void this.#poll();
+    if (before !== null || this.#snapshot !== null)
+      this.#timer = setTimeout(next, this.#snapshot === null ? timesMs.recover + 1 : timesMs.poll).unref();
     onChange();
   }
 }
 
-function isBack(before: LabView | null, view: LabView): boolean {
-  const [then, now] = [before, view].map((one) => one && verdictOf({ ...one, state: 'complete' }, 0));
-  if (before === null) return now?.healthy === true;
-  return then?.text === now?.text && then?.mark === now?.mark && view.warnings.length <= before.warnings.length;
+/** Whether the lab's verdict is as it was before the snapshot, or healthy if that is unknown. */
+function hasRecovered(before: LabView | null, view: LabView): boolean {
+  const [verdictBefore, verdictNow] = [before, view].map((one) => one && verdictOf({ ...one, state: 'complete' }, 0));
+  if (before === null) return verdictNow?.healthy === true;
+  return (
+    verdictBefore?.text === verdictNow?.text &&
+    verdictBefore?.mark === verdictNow?.mark &&
+    view.warnings.length <= before.warnings.length
+  );
 }

@@ -1,21 +1,21 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { FoundNode } from '../../engines/found.ts';
 
-/** The ids of the databases in which a node starts as the primary. Null if its files cannot be read. */
+/** Reads the ids of the databases in which a node would start as the primary. Null if its files cannot be read. */
 export type ReadRoles = (id: string) => Promise<readonly string[] | null>;
 
 interface Reading {
-  /** What the node was when its files were read. */
+  /** The node's id, state and start time when its files were read. */
   readonly of: string;
-  /** Undefined until they are read. */
+  /** The result. Undefined until the files have been read. */
   leading?: readonly string[] | null;
 }
 
 const isDown = ({ kind }: Replica) => kind === 'gone' || kind === 'stopped' || kind === 'frozen';
 
 /**
- * Reads from the files of servers that are down in which role they would start. Observers only know that if they saw
- * them run.
+ * Determines from the files of servers that are down in which role they would start. Observers only know that for
+ * servers that they saw running.
  */
 export class StartRoles {
   readonly #readings = new Map<string, Reading>();
@@ -30,12 +30,15 @@ export class StartRoles {
     return [...this.#readings.values()].every(({ leading }) => leading !== undefined);
   }
 
-  /** The databases with `Replica.startsLeading`. Begins to read the nodes that have gone down since the last call. */
+  /**
+   * Returns the databases with `Replica.startsLeading` filled in. Begins to read the nodes that have gone down since
+   * the last call.
+   */
   mark(databases: readonly DatabaseView[], nodes: readonly FoundNode[]): readonly DatabaseView[] {
     const names = databases.flatMap(({ replicas }) => replicas.filter(isDown).map(({ node }) => node));
     const down = nodes.filter(({ node, state }) => names.includes(node) && state !== 'created');
     for (const name of this.#readings.keys()) if (!down.some(({ node }) => node === name)) this.#readings.delete(name);
-    for (const node of down) this.#follow(node);
+    for (const node of down) this.#startReading(node);
     if (down.length === 0) return databases;
     return databases.map((database) => ({
       ...database,
@@ -46,10 +49,10 @@ export class StartRoles {
     }));
   }
 
-  #follow({ id, node, state, since }: FoundNode): void {
-    const of = `${id} ${state} ${since}`;
-    if (this.#readings.get(node)?.of === of) return;
-    const reading: Reading = { of };
+  #startReading({ id, node, state, since }: FoundNode): void {
+    const nodeKey = `${id} ${state} ${since}`;
+    if (this.#readings.get(node)?.of === nodeKey) return;
+    const reading: Reading = { of: nodeKey };
     this.#readings.set(node, reading);
     void this.read(id).then((leading) => {
       reading.leading = leading;

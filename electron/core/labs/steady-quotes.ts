@@ -6,18 +6,18 @@ import { tokenPattern } from '../../lib/secrets/is-secret.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
 
 /**
- * Milliseconds for which an error is still shown after a newer one has come: one with other words, and one that was
- * shown before.
+ * How long a quoted error stays after a newer one has arrived. `other`: if the newer one has a new wording. `repeated`:
+ * if its wording was shown before.
  */
 export const quoteTimes = { other: 30_000, repeated: 600_000 } as const;
 
-/** Characters of an error. A logged statement can have thousands. */
-const longest = 600;
+/** Longer errors are truncated. A logged statement can have thousands of characters. */
+const maxQuoteLength = 600;
 
-interface Held {
+interface HeldQuote {
   readonly quote: Quote;
   readonly since: Millis;
-  /** Of all errors that were shown for this problem. */
+  /** The normalised wordings of the errors that were shown for this problem. */
   readonly wordings: ReadonlySet<string>;
 }
 
@@ -27,22 +27,22 @@ interface Problems {
 }
 
 /**
- * Makes the errors that observers quote fit for a view: without secrets, and the same from one retry to the next.
- * Otherwise each retry would be a new view in the flight recorder. An error with another cause is shown at once,
+ * Prepares the errors that observers quote for a view: masks secrets, and keeps a quote the same from one retry to the
+ * next. Otherwise each retry would be a new view in the flight recorder. An error with another cause is shown at once,
  * because its advice is different.
  */
 export class SteadyQuotes {
-  #held: ReadonlyMap<string, Held> = new Map();
+  #held: ReadonlyMap<string, HeldQuote> = new Map();
 
   of({ databases, warnings }: Problems, now: Millis): Problems {
-    const next = new Map<string, Held>();
-    const steady = (problem: readonly unknown[], quote: Quote): Quote => {
+    const next = new Map<string, HeldQuote>();
+    const stabiliseQuote = (problem: readonly unknown[], quote: Quote): Quote => {
       const key = JSON.stringify([problem, quote.node, quote.log?.file]);
-      const held = next.get(key) ?? newer(this.#held.get(key), quote, now);
+      const held = next.get(key) ?? chooseQuote(this.#held.get(key), quote, now);
       next.set(key, held);
       return held.quote;
     };
-    const replicaOf = (replica: Replica, database: string): Replica => {
+    const stabiliseReplica = (replica: Replica, database: string): Replica => {
       const { node, impaired, refusesClients } = replica;
       const advice = warnings.flatMap((one) =>
         one.node === node && one.database === database ? [one.code, one.fix] : [],
@@ -52,21 +52,26 @@ export class SteadyQuotes {
         ...(impaired?.quote === undefined
           ? {}
           : {
-              impaired: { ...impaired, quote: steady([database, node, impaired.cause, impaired.fix], impaired.quote) },
+              impaired: {
+                ...impaired,
+                quote: stabiliseQuote([database, node, impaired.cause, impaired.fix], impaired.quote),
+              },
             }),
         ...(refusesClients === undefined
           ? {}
-          : { refusesClients: steady([database, advice], { node, text: refusesClients }).text }),
+          : { refusesClients: stabiliseQuote([database, advice], { node, text: refusesClients }).text }),
       };
     };
-    const steadied = {
+    const stabilised = {
       databases: databases.map((database) => {
         if (database.replicas.every((one) => one.refusesClients === undefined && one.impaired?.quote === undefined))
           return database;
         const { outage } = database;
-        const replicas = database.replicas.map((replica) => replicaOf(replica, database.id));
-        // The outage of a leader that refuses clients is that same sentence.
-        const why = replicas.find((_, at) => database.replicas[at]?.refusesClients === outage?.why)?.refusesClients;
+        const replicas = database.replicas.map((replica) => stabiliseReplica(replica, database.id));
+        // If the leader refuses clients, the outage repeats that sentence, so it needs the same replacement.
+        const why = replicas.find(
+          (_, index) => database.replicas[index]?.refusesClients === outage?.why,
+        )?.refusesClients;
         return {
           ...database,
           replicas,
@@ -77,30 +82,32 @@ export class SteadyQuotes {
         const { code, node, database, message, fix, quote } = warning;
         return quote === undefined
           ? warning
-          : { ...warning, quote: steady([code, node, database, wordingOf(message), fix], quote) };
+          : { ...warning, quote: stabiliseQuote([code, node, database, normaliseWording(message), fix], quote) };
       }),
     };
     this.#held = next;
-    return steadied;
+    return stabilised;
   }
 }
 
-function newer(held: Held | undefined, quote: Quote, now: Millis): Held {
-  const wording = wordingOf(quote.text);
-  const age = held?.wordings.has(wording) === true ? quoteTimes.repeated : quoteTimes.other;
-  if (held !== undefined && now - held.since < age) return held;
+/** Returns the quote to show: the held one until it is old enough, and then the new one. */
+function chooseQuote(held: HeldQuote | undefined, quote: Quote, now: Millis): HeldQuote {
+  const wording = normaliseWording(quote.text);
+  const holdMs = held?.wordings.has(wording) === true ? quoteTimes.repeated : quoteTimes.other;
+  if (held !== undefined && now - held.since < holdMs) return held;
   const wordings = new Set([...[...(held?.wordings ?? [])].slice(-15), wording]);
-  return { quote: { ...quote, text: cleaned(quote.text) }, since: now, wordings };
+  return { quote: { ...quote, text: sanitise(quote.text) }, since: now, wordings };
 }
 
-/** Without times, process ids, ports and positions. */
-const wordingOf = (text: string): string => text.replaceAll(/[\da-f]+/gi, (word) => (/\d/.test(word) ? '0' : word));
+/** Normalises an error by replacing its numbers: times, process ids, ports and positions. */
+const normaliseWording = (text: string): string =>
+  text.replaceAll(/[\da-f]+/gi, (word) => (/\d/.test(word) ? '0' : word));
 
-/** One line without secrets, which cannot control a terminal. */
-function cleaned(text: string): string {
+/** Reduces an error to one line without secrets or terminal control characters. */
+function sanitise(text: string): string {
   const masked = maskPasswords(
     text.replace(/-----BEGIN [A-Z ]*PRIVATE KEY-----.*/s, '••••').replaceAll(tokenPattern, '••••'),
   );
   const line = masked.replaceAll(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ').trim();
-  return line.length > longest ? `${line.slice(0, longest)}…` : line;
+  return line.length > maxQuoteLength ? `${line.slice(0, maxQuoteLength)}…` : line;
 }

@@ -4,9 +4,12 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { NodeAccess } from '../../engines/node-access.ts';
 
-const interval = 4000;
-/** An engine needs a second or two per measurement. A low number leaves it time for other requests. */
-const atOnce = 3;
+const pollIntervalMs = 4000;
+/**
+ * The number of concurrent measurements. An engine needs a second or two for each, and a low number leaves it time for
+ * other requests.
+ */
+const concurrency = 3;
 
 /** Measures the processor and memory usage of running nodes every few seconds, until it is closed. */
 export class UsagePoll {
@@ -26,7 +29,7 @@ export class UsagePoll {
     this.#timer.unref();
   }
 
-  /** By engine id of the node. */
+  /** The latest usage, by the engine's id of the node. */
   get usage(): ReadonlyMap<string, NodeUsage> {
     return this.#usage;
   }
@@ -45,10 +48,10 @@ export class UsagePoll {
     const worker = async () => {
       for (let id = queue.shift(); id !== undefined && !this.#closed; id = queue.shift()) await this.#measure(id);
     };
-    await Promise.all(Array.from({ length: atOnce }, worker));
+    await Promise.all(Array.from({ length: concurrency }, worker));
     if (this.#closed) return;
     this.options.onChange();
-    this.#timer = setTimeout(() => void this.#round(), interval);
+    this.#timer = setTimeout(() => void this.#round(), pollIntervalMs);
     this.#timer.unref();
   }
 

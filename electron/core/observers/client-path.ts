@@ -3,25 +3,25 @@ import type { Millis } from '../../../shared/model/observed.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
 
-/** All in milliseconds. */
+/** The intervals and delays of a {@link ClientPath}. */
 export const pathTimes = {
-  /** Between two checks, e.g. of the server that takes the writes. */
+  /** The usual interval between checks, e.g. of the server that accepts writes. */
   often: 5000,
-  /** The same for the other servers. */
+  /** The interval for the other servers. */
   rarely: 20_000,
-  /** Between two checks while the path fails. */
+  /** The interval while the path fails. */
   failing: 2000,
-  /** Until a second client tries too, so that a broken client is not taken for a broken server. */
+  /** The delay until a second client tries too, so that a broken client is not taken for a broken server. */
   secondClient: 1000,
   /** A path that fails for a shorter time is not reported: a new leader or a moved address needs a moment. */
   confirm: 2500,
 } as const;
 
-/** How one client fared. */
+/** The result of one client's attempt to connect. */
 export interface PathResult {
   /** The node of the client. */
   readonly from: string;
-  /** Null if it worked. */
+  /** Null if the attempt succeeded. */
   readonly error: LabError | null;
 }
 
@@ -30,21 +30,24 @@ export interface PathOptions {
   /** The nodes on which clients can run now, the preferred one first. */
   readonly clients: () => readonly string[];
   /**
-   * The client that tries if the only one is refused. A refusal shows that the network works, so it can be on the
-   * server's own node.
+   * The node whose client tries again if the only client is refused. A refusal shows that the network works, so this
+   * can be the server's own node.
    */
   readonly witness?: string | undefined;
-  /** @throws LabError if it does not work */
+  /** Tries to connect from a node. @throws LabError if that fails */
   readonly attempt: (from: string) => Promise<void>;
   readonly now: () => Millis;
   readonly onChange: () => void;
-  /** Called when it begins to fail, before that is reported. */
+  /** Called when the path begins to fail, before the failure is confirmed and reported. */
   readonly onDoubt?: () => void;
 }
 
-/** The way from clients to one server in one role, checked again and again. */
+/**
+ * Periodically checks that clients can connect to one server. A failure is only reported once it has persisted, and,
+ * where possible, a second client has failed too.
+ */
 export class ClientPath {
-  /** Null until it has worked, or has failed for long enough. */
+  /** The last confirmed result. Null until the path has worked, or has failed for long enough. */
   result: PathResult | null = null;
   #failingSince: Millis | null = null;
   #isChecking = false;
@@ -55,12 +58,12 @@ export class ClientPath {
     this.#stopTimer = nodeTimers.after(0, () => void this.#check());
   }
 
-  /** The result may be about to change for the worse. */
+  /** Whether a failure may be reported soon: there is no result yet, or a failure is not confirmed yet. */
   get isOpen(): boolean {
     return this.result === null || (this.#failingSince !== null && this.result.error === null);
   }
 
-  /** Checks a path that works before its turn. */
+  /** Checks a working path at once instead of waiting for the interval. */
   checkNow(): void {
     if (this.#closed || this.#isChecking || this.#failingSince !== null) return;
     this.#stopTimer();
@@ -76,19 +79,19 @@ export class ClientPath {
     const { now, pace, onChange, onDoubt } = this.options;
     const startedAt = now();
     this.#isChecking = true;
-    const seen = await this.#tryClients();
+    const latest = await this.#tryClients();
     this.#isChecking = false;
     if (this.#closed) return;
     const before = this.#summary();
     const hasWorked = this.#failingSince === null;
-    this.#failingSince = seen === null || seen.error === null ? null : (this.#failingSince ?? startedAt);
-    if (this.#failingSince === null || now() - this.#failingSince >= pathTimes.confirm) this.result = seen;
-    const pause = this.isOpen
+    this.#failingSince = latest === null || latest.error === null ? null : (this.#failingSince ?? startedAt);
+    if (this.#failingSince === null || now() - this.#failingSince >= pathTimes.confirm) this.result = latest;
+    const delayMs = this.isOpen
       ? pathTimes.secondClient
       : this.#failingSince !== null
         ? pathTimes.failing
         : pathTimes[pace];
-    this.#stopTimer = nodeTimers.after(pause, () => void this.#check());
+    this.#stopTimer = nodeTimers.after(delayMs, () => void this.#check());
     if (hasWorked && this.#failingSince !== null) onDoubt?.();
     if (this.#summary() !== before) onChange();
   }
@@ -97,24 +100,30 @@ export class ClientPath {
     return JSON.stringify([this.isOpen, this.result?.from, this.result?.error?.message]);
   }
 
-  /** The first success, or else the first client's failure. Null if no client can run. */
+  /**
+   * Tries the client that worked last, and a second one if the first fails or is slow. Returns the first success, or
+   * else the first client's failure. Null if no client can run.
+   */
   async #tryClients(): Promise<PathResult | null> {
     const clients = this.options.clients();
-    const worked = this.result?.error === null ? this.result.from : null;
-    const [one, other] = clients.toSorted((a, b) => Number(b === worked) - Number(a === worked));
-    if (one === undefined) return null;
-    const first = this.#tryFrom(one);
-    if (other === undefined) return this.#witnessed(await first);
+    const lastWorkingClient = this.result?.error === null ? this.result.from : null;
+    const [firstClient, secondClient] = clients.toSorted(
+      (a, b) => Number(b === lastWorkingClient) - Number(a === lastWorkingClient),
+    );
+    if (firstClient === undefined) return null;
+    const first = this.#tryFrom(firstClient);
+    if (secondClient === undefined) return this.#confirmRefusal(await first);
     const early = await withFallback(first, pathTimes.secondClient, null, { ref: false });
     if (early?.error === null || this.#closed) return early;
-    const second = this.#tryFrom(other);
+    const second = this.#tryFrom(secondClient);
     const sooner = await Promise.race([first, second]);
     if (sooner.error === null) return sooner;
     const both = await Promise.all([first, second]);
     return both.find(({ error }) => error === null) ?? both[0];
   }
 
-  async #witnessed(result: PathResult): Promise<PathResult> {
+  /** Repeats a refused attempt from the `witness` node, to tell a bad login from a server that refuses everyone. */
+  async #confirmRefusal(result: PathResult): Promise<PathResult> {
     const { witness = result.from } = this.options;
     if (result.error?.code !== 'source/unreadable' || witness === result.from) return result;
     const second = await this.#tryFrom(witness);

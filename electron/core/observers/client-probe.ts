@@ -10,91 +10,102 @@ import { ClientPath } from './client-path.ts';
 import type { WatchedNode } from './node-sources.ts';
 import type { ObservedLab, Part } from './observed-lab.ts';
 
-/** Milliseconds for an attempt. A login takes several round trips, and a slow link is not a broken one. */
-const attemptLimit = 8000;
+/**
+ * The timeout of one attempt. It is generous because a login takes several round trips, and a slow link is not a broken
+ * one.
+ */
+const attemptTimeoutMs = 8000;
 
-/** A server as clients reach it. */
+/** A server, and the address by which clients reach it. */
 export interface Target {
   readonly node: string;
   /** E.g. `tcp:172.28.31.11:6641`. */
   readonly address: string;
-  /** It takes the writes now. */
+  /** True if the server currently accepts writes. */
   readonly writes: boolean;
-  /** The clients that are configured with this address instead of the usual one. */
+  /** If set, only these clients are configured with this address instead of the usual one. */
   readonly only?: readonly string[];
-  /** The node whose client is tried by itself, see {@link ClientProbe.hasOwnLogin}. */
+  /** If set, only this node's client is tried, to test its own login; see {@link ClientProbe.hasOwnLogin}. */
   readonly own?: string;
 }
 
+/** One attempt of a client to connect to a server. */
 export interface Attempt extends Target {
   /** The node of the client. */
   readonly from: string;
-  /** Those of `from`. */
+  /** Opens connections from the node `from`. */
   readonly sockets: NodeSockets;
   /** Milliseconds for the whole attempt. */
   readonly timeout: number;
 }
 
+/** An attempt that failed. */
 export interface Failure extends Target {
-  /** As `attempt` threw it. */
+  /** The error that `attempt` threw. */
   readonly error: LabError;
   readonly quote: Quote;
 }
 
-/** How a product is asked as its clients do: from another node, over the network, with their login and certificates. */
+/**
+ * How a recipe connects to its product as real clients do: from another node, over the network, with their login and
+ * certificates. This finds faults that the servers' own status does not show.
+ */
 export interface ClientProbe {
-  /** The address by which clients reach this server. Null if they do not connect to it in this role, or not yet. */
+  /**
+   * Returns the address by which clients reach this server. Null if they do not connect to it in this role, or not yet.
+   */
   addressOf(replica: Replica, writes: boolean): string | null;
   /**
-   * The address that the client on a node is configured with now, if that is not the one of `addressOf`. Such clients
-   * are tried apart from the others, but only with the server that takes the writes.
+   * Returns the address that the client on a node is configured with, if that differs from `getAddress`. Such clients
+   * are tried separately, but only with the server that accepts writes.
    */
   configured?(from: string, target: Target): string | undefined;
   /**
-   * The client on each node has a login or certificate that no server shares, so one that works says nothing about the
-   * others.
+   * Set if the client on each node has its own login or certificate, so one that works says nothing about the others.
    */
   readonly hasOwnLogin?: boolean;
-  /** The probe of another database already tries each of these logins. */
+  /** Set if the probe of another database already tries each of these logins. */
   readonly sharesLogins?: boolean;
   /**
-   * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server takes the
-   * writes, tries one that is not committed. If this works, it must leave nothing in data, indexes or logs.
-   * @throws LabError 'source/unreadable' with the server's own words if it refuses, 'source/silent' if it is not
+   * Opens a new connection, since an old one outlives a changed password, rule or certificate. If the server accepts
+   * writes, tries one without committing it. A successful attempt must leave nothing in data, indexes or logs.
+   * @throws LabError 'source/unreadable' with the server's own message if it refuses, 'source/silent' if it is not
    *   reached
    */
   attempt(attempt: Attempt): Promise<void>;
-  /** See `explain` in `recipes/causes.ts`. */
+  /** Returns the advice for a failure; see `explainError` in `recipes/causes.ts`. */
   explain(failure: Failure): Advice;
-  /** Whether a node has what a client needs, e.g. certificates. Without this, all nodes with a copy have. */
+  /** Whether a node has what a client needs, e.g. certificates. By default, all nodes with a replica do. */
   canRunOn?(node: string): boolean;
 }
 
 export interface Probed {
-  /** With `clientCheck`, `outage` and each `refusesClients`. */
+  /** The database, with `clientCheck`, `outage` and each replica's `refusesClients` filled in. */
   readonly database: DatabaseView;
   readonly warnings: readonly Warning[];
 }
 
 /**
- * Checks the way from clients to each working server of a database.
- * @returns a function for every `current()`: it takes the database as its servers report it, and adds what clients get
+ * Starts checking that clients can connect to each working server of a database.
+ * @returns a function to call in every `current()`: it takes the database as its servers report it, and adds the
+ *   clients' results
  */
 export function probeClients(lab: ObservedLab, probe: ClientProbe): (database: DatabaseView) => Probed {
   const paths = lab.add(new ClientPaths(lab, probe));
   return (database) => paths.judge(markLinks(database, lab.links));
 }
 
-interface Followed {
+interface ProbedPath {
   readonly target: Target;
   readonly path: ClientPath;
 }
 
+/** Maintains one {@link ClientPath} for each target, and turns their results into warnings and outages. */
 class ClientPaths implements Part {
   #paths: ReadonlyMap<string, ClientPath> = new Map();
   #targets: ReadonlyMap<string, Target> = new Map();
   #nodes: readonly WatchedNode[] = [];
-  #withCopy: readonly string[] = [];
+  #replicaNodes: readonly string[] = [];
   #replicas: readonly Replica[] = [];
   #hasWorked = false;
   #closed = false;
@@ -119,30 +130,32 @@ class ClientPaths implements Part {
 
   judge(database: DatabaseView): Probed {
     this.#replicas = database.replicas;
-    this.#withCopy = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    const all = this.#follow(this.#closed ? [] : this.#targetsOf(database));
-    const seen = all.filter(({ target }) => target.own === undefined);
-    const failures = failuresOf(seen);
-    // A single client is only to blame if the others get through.
-    const single = failuresOf(all.filter(({ target }) => target.own !== undefined)).filter(({ address }) =>
-      seen.some(({ target, path }) => target.address === address && path.result?.error === null),
+    this.#replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+    const allPaths = this.#updatePaths(this.#closed ? [] : this.#listTargets(database));
+    const sharedPaths = allPaths.filter(({ target }) => target.own === undefined);
+    const failures = listFailures(sharedPaths);
+    // A single client's login is only to blame if other clients get through to the same address.
+    const loginFailures = listFailures(allPaths.filter(({ target }) => target.own !== undefined)).filter(
+      ({ address }) =>
+        sharedPaths.some(({ target, path }) => target.address === address && path.result?.error === null),
     );
+    // Writes work if any server that accepts or forwards them is reachable, preferably the leader.
     const forwards = database.traits.forwardsWrites === true;
-    const writers = seen
+    const writers = sharedPaths
       .filter(({ target }) => target.writes || forwards)
       .toSorted((a, b) => Number(b.target.writes) - Number(a.target.writes));
     const writer = writers.find(({ path }) => path.result === null || path.result.error === null) ?? writers[0];
     const result = writer?.path.result ?? null;
     this.#hasWorked ||= result?.error === null;
-    // A server only refuses clients if it does so at each of its addresses.
-    const failureOf = (node: string | undefined) =>
-      seen.every(({ target, path }) => target.node !== node || (path.result?.error ?? null) !== null)
+    // A server only counts as refusing clients if attempts fail at each of its addresses.
+    const findServerFailure = (node: string | undefined) =>
+      sharedPaths.every(({ target, path }) => target.node !== node || (path.result?.error ?? null) !== null)
         ? failures.find((one) => one.node === node)
         : undefined;
-    const stopped = failureOf(writer?.target.node);
+    const writerFailure = findServerFailure(writer?.target.node);
     const replicas = database.replicas.map((replica) => {
-      const failure = failureOf(replica.node);
-      return failure === undefined ? replica : { ...replica, refusesClients: sentenceOf(failure) };
+      const failure = findServerFailure(replica.node);
+      return failure === undefined ? replica : { ...replica, refusesClients: describeFailure(failure) };
     });
     return {
       database: {
@@ -151,16 +164,19 @@ class ClientPaths implements Part {
         ...(writer === undefined || result === null
           ? {}
           : { clientCheck: { from: result.from, address: writer.target.address, works: result.error === null } }),
-        ...(stopped === undefined || database.outage !== undefined
+        ...(writerFailure === undefined || database.outage !== undefined
           ? {}
-          : { outage: { why: sentenceOf(stopped), ...(this.#hasWorked ? {} : { initial: true }) } }),
+          : { outage: { why: describeFailure(writerFailure), ...(this.#hasWorked ? {} : { initial: true }) } }),
       },
-      warnings: [...failures, ...single].map((failure) => this.#warningOf(database, failure)),
+      warnings: [...failures, ...loginFailures].map((failure) => this.#buildWarning(database, failure)),
     };
   }
 
-  /** None while there is no single leader, or a known outage: clients fail then for a reason that is shown already. */
-  #targetsOf(database: DatabaseView): readonly Target[] {
+  /**
+   * Lists the servers to probe. There are none without a single leader or during a known outage, because clients then
+   * fail for a reason that is already shown.
+   */
+  #listTargets(database: DatabaseView): readonly Target[] {
     const { state, leader, voting } = quorumOf(database);
     if (state !== 'quorum' || (database.outage !== undefined && database.outage.partly !== true)) return [];
     return database.replicas.flatMap((replica) => {
@@ -168,51 +184,62 @@ class ClientPaths implements Part {
       const writes = node === leader;
       if (!voting.includes(node) || cut === true || (impaired !== undefined && !writes)) return [];
       const address = this.probe.addressOf(replica, writes);
-      return address === null || this.#clientsOf(node).length === 0 ? [] : this.#byAddress({ node, address, writes });
+      return address === null || this.#listPreferredClients(node).length === 0
+        ? []
+        : this.#expandTarget({ node, address, writes });
     });
   }
 
-  /** One target for each address by which clients try to reach a server. */
-  #byAddress(usual: Target): readonly Target[] {
-    const able = this.#able(usual.node);
-    const others = [...new Set(able.flatMap((from) => this.#configured(from, usual) ?? []))].map((address) => ({
-      ...usual,
-      address,
-      only: able.filter((from) => this.#configured(from, usual) === address),
-    }));
+  /**
+   * Returns one target for each address by which clients try to reach a server, and one for each login that is tried
+   * separately.
+   */
+  #expandTarget(usual: Target): readonly Target[] {
+    const possibleClients = this.#listPossibleClients(usual.node);
+    const others = [...new Set(possibleClients.flatMap((from) => this.#getConfiguredAddress(from, usual) ?? []))].map(
+      (address) => ({
+        ...usual,
+        address,
+        only: possibleClients.filter((from) => this.#getConfiguredAddress(from, usual) === address),
+      }),
+    );
     const { hasOwnLogin = false, sharesLogins = false } = this.probe;
-    const singles = usual.writes && hasOwnLogin && !sharesLogins ? able.map((own) => ({ ...usual, own })) : [];
-    return [...(this.#clientsFor(usual).length > 0 ? [usual] : []), ...others, ...singles];
+    const loginTargets =
+      usual.writes && hasOwnLogin && !sharesLogins ? possibleClients.map((own) => ({ ...usual, own })) : [];
+    return [...(this.#listTargetClients(usual).length > 0 ? [usual] : []), ...others, ...loginTargets];
   }
 
-  #configured(from: string, target: Target): string | undefined {
+  #getConfiguredAddress(from: string, target: Target): string | undefined {
     return target.writes ? this.probe.configured?.(from, target) : undefined;
   }
 
-  #clientsFor(target: Target): readonly string[] {
+  #listTargetClients(target: Target): readonly string[] {
     if (target.own !== undefined) return [target.own];
     if (target.only !== undefined) return target.only;
-    const isUsual = (from: string) => this.#configured(from, target) === undefined;
-    const usual = this.#clientsOf(target.node).filter(isUsual);
-    return usual.length > 0 ? usual : this.#able(target.node).filter(isUsual);
+    const isUsual = (from: string) => this.#getConfiguredAddress(from, target) === undefined;
+    const usual = this.#listPreferredClients(target.node).filter(isUsual);
+    return usual.length > 0 ? usual : this.#listPossibleClients(target.node).filter(isUsual);
   }
 
-  /** A result only holds for one start of a node in one role, and for the same cut links. */
-  #follow(targets: readonly Target[]): readonly Followed[] {
-    const seen = targets.map((target) => {
+  /**
+   * Opens a path for each new target, and closes those that are no longer needed. A path's result only holds for one
+   * start of a node in one role, and for the same cut links, so these are part of its key.
+   */
+  #updatePaths(targets: readonly Target[]): readonly ProbedPath[] {
+    const entries = targets.map((target) => {
       const { id, since } = this.#nodes.find(({ name }) => name === target.node) ?? {};
       // At first, the server's own node may be the only one that has responded.
-      const isLocal = this.#clientsOf(target.node).includes(target.node);
-      // The repair of one client does not make a wrong address right for the others.
-      const way = { ...target, only: target.only !== undefined };
-      const key = JSON.stringify([way, id, since, this.#reachedBy(target.node), isLocal]);
+      const isLocal = this.#listPreferredClients(target.node).includes(target.node);
+      // The key leaves out which clients use a wrong address: repairing one must not reset the result for the others.
+      const identity = { ...target, only: target.only !== undefined };
+      const key = JSON.stringify([identity, id, since, this.#reachedBy(target.node), isLocal]);
       return { key, target, path: this.#paths.get(key) ?? this.#open(key, target) };
     });
-    this.#targets = new Map(seen.map(({ key, target }) => [key, target]));
-    const next = new Map(seen.map(({ key, path }) => [key, path]));
+    this.#targets = new Map(entries.map(({ key, target }) => [key, target]));
+    const next = new Map(entries.map(({ key, path }) => [key, path]));
     for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
     this.#paths = next;
-    return seen;
+    return entries;
   }
 
   #open(key: string, target: Target): ClientPath {
@@ -220,32 +247,37 @@ class ClientPaths implements Part {
     return new ClientPath({
       pace: target.writes && target.own === undefined ? 'often' : 'rarely',
       witness: probe.hasOwnLogin === true && (target.own ?? target.only) === undefined ? target.node : undefined,
-      clients: () => this.#clientsFor(this.#targets.get(key) ?? target),
+      clients: () => this.#listTargetClients(this.#targets.get(key) ?? target),
       attempt: (from) => {
         const sockets = lab.sockets(lab.nodes.named(from)?.id ?? '');
-        return probe.attempt({ ...target, from, sockets, timeout: attemptLimit * sockets.timeoutFactor });
+        return probe.attempt({ ...target, from, sockets, timeout: attemptTimeoutMs * sockets.timeoutFactor });
       },
       now: lab.now,
       onChange: lab.changed,
-      // The same fault may keep clients from the other servers, whose turn can be 20 s away.
+      // The same fault may keep clients from the other servers, whose next check can be 20 s away.
       onDoubt: () => this.#paths.forEach((path) => path.checkNow()),
     });
   }
 
-  /** Other nodes if there are any, because the server's own node does not use the network. */
-  #clientsOf(server: string): readonly string[] {
-    const able = this.#able(server);
-    const others = able.filter((name) => name !== server);
-    return others.length > 0 || this.#reachedBy(server) !== undefined ? others : able;
+  /**
+   * Lists the clients to use for a server: those on other nodes if there are any, because its own node does not use the
+   * network.
+   */
+  #listPreferredClients(server: string): readonly string[] {
+    const possibleClients = this.#listPossibleClients(server);
+    const others = possibleClients.filter((name) => name !== server);
+    return others.length > 0 || this.#reachedBy(server) !== undefined ? others : possibleClients;
   }
 
-  /** The nodes whose clients can try a server. What a cut link does to one is known without trying. */
-  #able(server: string): readonly string[] {
+  /**
+   * Lists the nodes whose clients can try a server. Those behind a cut link are left out, since their result is known.
+   */
+  #listPossibleClients(server: string): readonly string[] {
     const reachedBy = this.#reachedBy(server);
     return this.#nodes
       .filter(({ state, detached }) => state === 'running' && detached.length === 0)
       .map(({ name }) => name)
-      .filter((name) => this.probe.canRunOn?.(name) ?? this.#withCopy.includes(name))
+      .filter((name) => this.probe.canRunOn?.(name) ?? this.#replicaNodes.includes(name))
       .filter((name) => name === server || reachedBy?.includes(name) !== false);
   }
 
@@ -253,13 +285,13 @@ class ClientPaths implements Part {
     return this.#replicas.find(({ node }) => node === server)?.reachedBy;
   }
 
-  #warningOf({ id, title, traits }: DatabaseView, failure: Failure): Warning {
+  #buildWarning({ id, title, traits }: DatabaseView, failure: Failure): Warning {
     const { node, address, writes, error, quote } = failure;
     const isRefusal = error.code === 'source/unreadable';
-    const what = isRefusal && (writes || traits.forwardsWrites === true) ? 'write to' : isRefusal ? 'use' : 'reach';
+    const verb = isRefusal && (writes || traits.forwardsWrites === true) ? 'write to' : isRefusal ? 'use' : 'reach';
     return {
       code: isRefusal ? 'client/refused' : 'client/unreachable',
-      message: `A client on ${quote.node} cannot ${what} ${title} on ${node} (${address}).`,
+      message: `A client on ${quote.node} cannot ${verb} ${title} on ${node} (${address}).`,
       node,
       database: id,
       quote,
@@ -269,12 +301,12 @@ class ClientPaths implements Part {
   }
 }
 
-const failuresOf = (followed: readonly Followed[]): readonly Failure[] =>
-  followed.flatMap(({ target, path: { result } }) =>
+const listFailures = (paths: readonly ProbedPath[]): readonly Failure[] =>
+  paths.flatMap(({ target, path: { result } }) =>
     result === null || result.error === null
       ? []
       : [{ ...target, error: result.error, quote: { node: result.from, text: result.error.message } }],
   );
 
-const sentenceOf = ({ node, error }: Failure): string =>
+const describeFailure = ({ node, error }: Failure): string =>
   error.code === 'source/unreadable' ? `${node} refuses clients: ${error.message}` : `clients cannot reach ${node}`;

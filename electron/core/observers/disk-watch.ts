@@ -9,40 +9,50 @@ import type { ObservedLab, SourceOptions } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
 import { PolledSource } from './polled-source.ts';
 
-/** Milliseconds. `answer`: the time limit of a question. `again`: until the next one. */
-const limits = { answer: 3000, again: 1000 };
+/** `timeout`: of one read of a node's fault file. `interval`: between two reads. */
+const pollTimesMs = { timeout: 3000, interval: 1000 };
 
-/** Reads the faults of each node's disk. @returns a function that adds them to what a product has observed */
-export function watchDisks(lab: ObservedLab): (seen: Observations) => Observations {
+/**
+ * Polls the faults that have been injected into each node's disk.
+ * @returns a function that adds them to a recipe's observations
+ */
+export function watchDisks(lab: ObservedLab): (observations: Observations) => Observations {
   const sources = lab.sources((options) => new DiskSource(options));
-  return (seen) => {
+  return (observations) => {
     const disks = new Map(
       lab.nodes.names.flatMap((node) => {
         const faults = sources.of(node)?.faults ?? null;
         return faults === null ? [] : [[node, faults] as const];
       }),
     );
-    return disks.size === 0 ? seen : withDiskFaults(lab.request.name, seen, disks);
+    return disks.size === 0 ? observations : withDiskFaults(lab.request.name, observations, disks);
   };
 }
 
-/** No probe commits, so none notices a disk that would fail the next write. A server on such a disk does not count. */
-export function withDiskFaults(lab: string, seen: Observations, disks: ReadonlyMap<string, DiskFaults>): Observations {
-  const failing = (node: string) => {
+/**
+ * Adds injected disk faults to the observations. No probe commits a write, so none notices a disk that would fail the
+ * next one. A leader on such a disk is marked as an outage, and any other server as impaired.
+ */
+export function withDiskFaults(
+  lab: string,
+  observations: Observations,
+  disks: ReadonlyMap<string, DiskFaults>,
+): Observations {
+  const describeFailingDisk = (node: string) => {
     const { full, errors } = disks.get(node) ?? {};
     return full || errors ? `the disk of ${node} ${errors ? 'fails each sync' : 'is full'}` : null;
   };
-  const marked = (database: DatabaseView): DatabaseView => {
+  const markDatabase = (database: DatabaseView): DatabaseView => {
     const why = database.replicas.flatMap(({ node, answers, leads }) =>
-      answers && leads === true ? (failing(node) ?? []) : [],
+      answers && leads === true ? (describeFailingDisk(node) ?? []) : [],
     )[0];
     const { clientCheck, ...unchecked } = database;
     return {
       ...(why === undefined ? {} : { outage: { why, partly: true } }),
       ...(why !== undefined && clientCheck?.works === true ? unchecked : database),
       replicas: database.replicas.map((one) => {
-        if (one.answers && one.leads === true) return { ...one, status: failing(one.node) ?? one.status };
-        const message = one.answers && one.leads !== true && one.kind !== 'none' ? failing(one.node) : null;
+        if (one.answers && one.leads === true) return { ...one, status: describeFailingDisk(one.node) ?? one.status };
+        const message = one.answers && one.leads !== true && one.kind !== 'none' ? describeFailingDisk(one.node) : null;
         return message === null ? one : { impaired: { cause: 'cannot-write', message }, ...one };
       }),
     };
@@ -53,7 +63,12 @@ export function withDiskFaults(lab: string, seen: Observations, disks: ReadonlyM
     ...advise(lab, 'End the fault', { do: 'heal', of: 'disks' }),
     node,
   }));
-  return { ...seen, disks, databases: seen.databases.map(marked), warnings: [...warnings, ...seen.warnings] };
+  return {
+    ...observations,
+    disks,
+    databases: observations.databases.map(markDatabase),
+    warnings: [...warnings, ...observations.warnings],
+  };
 }
 
 class DiskSource extends PolledSource {
@@ -71,7 +86,7 @@ class DiskSource extends PolledSource {
   protected async ask(): Promise<void> {
     const { sockets } = this.options;
     try {
-      const file = await readFile(sockets, `file:${diskFiles.faults}`, limits.answer * sockets.timeoutFactor);
+      const file = await readFile(sockets, `file:${diskFiles.faults}`, pollTimesMs.timeout * sockets.timeoutFactor);
       this.#faults = readFaults(file?.toString() ?? '');
     } catch (error) {
       // The other sources report a node that does not respond.
@@ -80,7 +95,7 @@ class DiskSource extends PolledSource {
   }
 
   protected pause(): number {
-    return limits.again;
+    return pollTimesMs.interval;
   }
 
   protected asked(): void {

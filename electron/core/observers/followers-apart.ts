@@ -2,17 +2,18 @@ import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
 /**
- * Adds the losses after which no server could be elected, because followers that only talk to the leader cannot reach
- * each other.
+ * Adds predictions of failed elections to a database whose followers reach the leader but not each other. Each
+ * prediction is a set of nodes, including the leader, after whose loss no remaining follower could gather a majority.
+ * @param areDisconnected whether two followers cannot reach each other
  */
 export function withFollowersApart(
   database: DatabaseView,
-  areApart: (a: Replica, b: Replica) => boolean,
+  areDisconnected: (a: Replica, b: Replica) => boolean,
 ): DatabaseView {
   const { leader, voting, needed } = quorumOf(database);
   const followers = database.replicas.filter(({ node }) => node !== leader && voting.includes(node));
   const [pair] = followers.flatMap((a) =>
-    followers.filter((b) => areApart(a, b)).map((b) => `${a.node} and ${b.node}`),
+    followers.filter((b) => areDisconnected(a, b)).map((b) => `${a.node} and ${b.node}`),
   );
   if (leader === null || pair === undefined) return database;
   const fails = `${pair} cannot reach each other, so they could not elect a leader of ${database.short}`;
@@ -22,8 +23,10 @@ export function withFollowersApart(
   )
     .flat()
     .filter((lost) => {
-      const left = followers.filter(({ node }) => !lost.includes(node));
-      return left.every((candidate) => left.filter((voter) => !areApart(candidate, voter)).length < needed);
+      const survivors = followers.filter(({ node }) => !lost.includes(node));
+      return survivors.every(
+        (candidate) => survivors.filter((voter) => !areDisconnected(candidate, voter)).length < needed,
+      );
     })
     .map((lost) => ({ without: [leader, ...lost], fails }));
   return predictions.length === 0
@@ -31,8 +34,8 @@ export function withFollowersApart(
     : { ...database, predictions: [...(database.predictions ?? []), ...predictions] };
 }
 
-/** All ways to choose so many of these nodes. */
+/** Lists all combinations of `size` of these nodes. */
 export function setsOf(nodes: readonly string[], size: number): readonly (readonly string[])[] {
   if (size === 0) return [[]];
-  return nodes.flatMap((node, at) => setsOf(nodes.slice(at + 1), size - 1).map((rest) => [node, ...rest]));
+  return nodes.flatMap((node, index) => setsOf(nodes.slice(index + 1), size - 1).map((rest) => [node, ...rest]));
 }

@@ -2,7 +2,7 @@ import type { NodeState } from '../../../shared/model/node.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import { detachedAddresses, hostOf, labelledAddresses } from '../../engines/nodes/addresses.ts';
 
-/** The nodes of a lab as the engine lists them, by name, address and chassis. */
+/** The nodes of a lab as the engine last listed them, with look-ups by name and address for observers. */
 export class LabNodes {
   #all: readonly FoundNode[] = [];
   #byAddress: ReadonlyMap<string, string> = new Map();
@@ -30,7 +30,7 @@ export class LabNodes {
     return this.#all.find(({ node }) => node === name);
   }
 
-  /** Includes its addresses on networks from which it is disconnected now. */
+  /** Returns a node's addresses, including those on networks from which it is disconnected. */
   addressesOf(name: string): readonly string[] {
     const node = this.named(name);
     return node === undefined ? [] : [...labelledAddresses(node).values()];
@@ -40,14 +40,14 @@ export class LabNodes {
     return this.named(name)?.state;
   }
 
-  /** Node with that IP or Raft address; null if it does not belong to the lab. */
+  /** Returns the name of the node with this IP or Raft address, or null if it does not belong to the lab. */
   at(address: string): string | null {
     return this.#byAddress.get(hostOf(address)) ?? null;
   }
 
   /**
-   * Without those on nodes that are cut off, if others remain: what a cut node reports about the others may be out of
-   * date.
+   * Filters out the sources on disconnected nodes, unless none would remain. What a disconnected node reports about the
+   * others may be out of date.
    */
   preferConnected<T extends { readonly node: string }>(sources: readonly T[]): readonly T[] {
     const cut = new Set(this.#all.filter((node) => detachedAddresses(node).length > 0).map(({ node }) => node));

@@ -1,49 +1,52 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 
-/** Reports that a problem exists now. @returns whether it has lasted for this many milliseconds */
-export type Lasts = (key: string, ms: number) => boolean;
+/** Records that the problem `key` exists now. @returns whether it has persisted for at least `durationMs` */
+export type Lasts = (key: string, durationMs: number) => boolean;
 
 export interface RoundOptions {
   /**
-   * Everything is known that the problems depend on. Those of the first such round count as old for as long as they
-   * last, so a single look at a lab shows them. Only a problem that begins later may be a passing one.
+   * True if all data that the problems depend on has arrived. Problems in the first such round count as persistent at
+   * once, so that a single inspection of a lab shows them. Only problems that begin later are debounced.
    */
   readonly isComplete?: boolean;
 }
 
-/** Remembers for how long problems have lasted, for warnings that should not appear because of a short interruption. */
+/** Debounces warnings: tracks how long each problem has persisted, so that a short interruption causes no warning. */
 export class Lasting {
   #since: ReadonlyMap<string, Millis> = new Map();
   #wasComplete = false;
   #waiting = false;
   #stopTimer: () => void = () => {};
 
-  /** @param onDue called when the next problem has lasted long enough, so that another round is needed */
+  /** @param onDue called when the next problem has persisted long enough, so that another round is needed */
   constructor(private readonly onDue?: () => void) {}
 
-  /** In the last round, a problem had not lasted long enough. */
+  /** True if, in the last round, some problem had not persisted long enough yet. */
   get waiting(): boolean {
     return this.#waiting;
   }
 
-  /** Checks all problems. One that `check` does not report is over. */
+  /**
+   * Runs `check`, which reports all current problems through its argument. A problem that it does not report is
+   * forgotten.
+   */
   round<T>(now: Millis, check: (lasts: Lasts) => T, { isComplete = false }: RoundOptions = {}): T {
-    const areOld = isComplete && !this.#wasComplete;
-    const seen = new Map<string, Millis>();
-    let due = Number.POSITIVE_INFINITY;
-    const result = check((key, ms) => {
-      const since = areOld ? Number.NEGATIVE_INFINITY : (this.#since.get(key) ?? now);
-      seen.set(key, since);
-      const left = since + ms - now;
-      if (left > 0) due = Math.min(due, left);
-      return left <= 0;
+    const skipsDebounce = isComplete && !this.#wasComplete;
+    const current = new Map<string, Millis>();
+    let nextDueMs = Number.POSITIVE_INFINITY;
+    const result = check((key, durationMs) => {
+      const since = skipsDebounce ? Number.NEGATIVE_INFINITY : (this.#since.get(key) ?? now);
+      current.set(key, since);
+      const remainingMs = since + durationMs - now;
+      if (remainingMs > 0) nextDueMs = Math.min(nextDueMs, remainingMs);
+      return remainingMs <= 0;
     });
-    this.#since = seen;
+    this.#since = current;
     this.#wasComplete ||= isComplete;
-    this.#waiting = Number.isFinite(due);
+    this.#waiting = Number.isFinite(nextDueMs);
     this.#stopTimer();
-    if (this.#waiting && this.onDue !== undefined) this.#stopTimer = nodeTimers.after(due, this.onDue);
+    if (this.#waiting && this.onDue !== undefined) this.#stopTimer = nodeTimers.after(nextDueMs, this.onDue);
     return result;
   }
 

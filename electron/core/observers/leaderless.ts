@@ -1,6 +1,6 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 
-/** Since when a database has been without a leader. Before the first leader there is nothing to report. */
+/** Tracks since when a database has been without a leader. The time before its first leader does not count. */
 export class Leaderless {
   #hadLeader = false;
   #since: Millis | null = null;
@@ -10,10 +10,10 @@ export class Leaderless {
     return this.#since;
   }
 
-  /** @param leads whether there is a leader now */
-  see(leads: boolean, now: Millis): void {
-    this.#hadLeader ||= leads;
-    if (leads) this.#since = null;
+  /** Records an observation. @param hasLeader whether there is a leader now */
+  see(hasLeader: boolean, now: Millis): void {
+    this.#hadLeader ||= hasLeader;
+    if (hasLeader) this.#since = null;
     else if (this.#hadLeader) this.#since ??= now;
   }
 }

@@ -15,12 +15,14 @@ import { watchDisks } from './disk-watch.ts';
 import { probePeers } from './peer-probe.ts';
 import type { NodeFilter, ObservedLab, OpenSource, OpenWatch, Part, Source, Watch } from './observed-lab.ts';
 
-/** Milliseconds by which a view may lag behind answers that contain nothing new. */
-const confirmLag = 1500;
+/** How long a new view is delayed after a response that changes nothing, so that many such responses share one view. */
+const confirmDelayMs = 1500;
 
 /**
- * Makes the `observe` of a recipe from a watch.
- * @param probesPeers its nodes elect a leader, and can have firewalls of their own
+ * Builds a recipe's `observe` function from its watch (the product-specific part of an observer). It adds the life
+ * cycle of the sources, disk faults and peer probes.
+ * @param probesPeers also probe the connections between followers; for products that elect a leader, on nodes that can
+ *   have firewalls
  */
 export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (context: ObserveContext) => Observer {
   return (context) => {
@@ -36,7 +38,7 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
         cycle.follow(nodes);
         sockets.keep(nodes);
       },
-      current: () => additions.reduce((seen, add) => add(seen), cycle.current()),
+      current: () => additions.reduce((observations, add) => add(observations), cycle.current()),
       settled: () => cycle.settled,
       awaitsWarnings: () => cycle.waiting,
       close: () => {
@@ -47,17 +49,17 @@ export function observeWith(open: OpenWatch, { probesPeers = false } = {}): (con
   };
 }
 
-/** The life of one watch and its parts. */
+/** Runs one watch and its parts: passes node changes to them, reports their changes, and closes them. */
 class LifeCycle implements ObservedLab {
   readonly request: LabRequest;
   readonly engine: NodeAccess;
   readonly now: () => Millis;
   readonly nodes = new LabNodes();
   readonly #parts: Part[] = [];
-  readonly #lasting: Lasting;
+  readonly #debouncer: Lasting;
   readonly #watch: Watch;
-  /** No change is reported before the first list of nodes, and while parts follow a list. */
-  #isQuiet = true;
+  /** Suppresses change reports before the first list of nodes, and while the parts process a new list. */
+  #isMuted = true;
   #closed = false;
   #settledAt: Millis | null = null;
   #stopConfirm: (() => void) | null = null;
@@ -70,7 +72,7 @@ class LifeCycle implements ObservedLab {
     this.request = context.request;
     this.engine = context.engine;
     this.now = context.now;
-    this.#lasting = this.add(new Lasting(this.changed));
+    this.#debouncer = this.add(new Lasting(this.changed));
     this.#watch = this.add(open(this));
   }
 
@@ -85,14 +87,14 @@ class LifeCycle implements ObservedLab {
   readonly changed = (): void => {
     this.#stopConfirm?.();
     this.#stopConfirm = null;
-    if (this.#isQuiet || this.#closed) return;
+    if (this.#isMuted || this.#closed) return;
     for (const part of this.#parts) part.react?.();
     if (this.#settledAt === null && this.settled) this.#settledAt = this.now();
     this.context.onChange();
   };
 
   readonly confirmed = (): void => {
-    if (!this.#closed) this.#stopConfirm ??= nodeTimers.after(confirmLag, this.changed);
+    if (!this.#closed) this.#stopConfirm ??= nodeTimers.after(confirmDelayMs, this.changed);
   };
 
   add<P extends Part>(part: P): P {
@@ -109,7 +111,7 @@ class LifeCycle implements ObservedLab {
       follow: () => {
         const nodes = watchedNodes(this.nodes.all.filter(includes));
         sources.set(nodes);
-        // An engine that does not respond says nothing about its nodes.
+        // While the engine does not respond, the state of its nodes is unknown, so their sources stay as they are.
         for (const { name, state } of nodes) if (state !== 'unreachable') sources.of(name)?.freeze(state === 'paused');
       },
       get settled() {
@@ -138,15 +140,15 @@ class LifeCycle implements ObservedLab {
   follow(nodes: readonly FoundNode[]): void {
     this.nodes.set(nodes);
     const watched = watchedNodes(nodes);
-    // Reported as one change, since a view in between would show a node in two states at once.
-    this.#isQuiet = true;
+    // Report this as one change, since a view in between would show a node in two states at once.
+    this.#isMuted = true;
     for (const part of this.#parts) part.follow?.(watched);
-    this.#isQuiet = false;
+    this.#isMuted = false;
     this.changed();
   }
 
   current(): Observations {
-    return this.#lasting.round(this.now(), (lasts) => this.#watch.current(lasts));
+    return this.#debouncer.round(this.now(), (lasts) => this.#watch.current(lasts));
   }
 
   get settled(): boolean {

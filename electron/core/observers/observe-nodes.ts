@@ -5,25 +5,28 @@ import type { ObservedLab } from './observed-lab.ts';
 import type { Observations, ObserveContext, Observer } from './observer.ts';
 import { observedBy, pollNodes, type Poll, type Seen } from './poll-nodes.ts';
 
-/** The observations that a product makes from the reports of its nodes. */
+/** The observations that a recipe derives from the reports of its nodes. */
 export type ProductView = Omit<Observations, 'services' | 'answers' | 'warnings'>;
 
-/** A product that is observed by putting one question to each node. */
+/** A product that is observed by polling each node with one query. */
 export interface PolledProduct<Report> extends Poll<Report> {
-  /** Name of the daemon that is asked. It is shown on each node that responds. */
+  /** Name of the daemon that is polled. It is shown on each node that responds. */
   readonly service: string;
   view(nodes: readonly Seen<Report>[], lab: ObservedLab): ProductView;
   warnings?(view: ProductView, lasts: Lasts, lab: ObservedLab): readonly Warning[];
 }
 
-/** Makes the `observe` of a recipe. A product with several sources uses `observeWith` instead. */
+/**
+ * Builds a recipe's `observe` function for a product with one poll per node. A product with several sources uses
+ * `observeWith` instead.
+ */
 export function observeNodes<Report>(product: PolledProduct<Report>): (context: ObserveContext) => Observer {
   const { service } = product;
   return observeWith((lab) => {
-    const seen = pollNodes(lab, product);
+    const getNodes = pollNodes(lab, product);
     return {
       current: (lasts) => {
-        const nodes = seen();
+        const nodes = getNodes();
         const view = product.view(nodes, lab);
         return {
           ...view,

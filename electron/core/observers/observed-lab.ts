@@ -9,31 +9,37 @@ import type { Lasts } from './lasting.ts';
 import type { NodeSources, WatchedNode } from './node-sources.ts';
 import type { Observations } from './observer.ts';
 
-/** Something that lives as long as a lab is observed. It only has the members that it needs. */
+/**
+ * A component of an observer, e.g. a poller or a probe, which lives as long as the lab is observed. All its members are
+ * optional.
+ */
 export interface Part {
-  /** The engine has listed the nodes. Changes are reported after all parts have followed. */
+  /** Called with each new list of nodes from the engine. Changes are reported after all parts have been called. */
   follow?(nodes: readonly WatchedNode[]): void;
   /** Called after each change, before it is reported. */
   react?(): void;
-  /** False while a view lacks answers that are still to come. Plans and `inspect` wait for them. */
+  /** False while initial responses are outstanding. Plans and `inspect` wait for them. */
   readonly settled?: boolean;
   /** True while a warning may follow soon. */
   readonly waiting?: boolean;
   close?(): void;
 }
 
-/** What a product makes of its sources. */
+/** The product-specific part of an observer, which turns what its sources have read into observations. */
 export interface Watch extends Part {
-  /** @param lasts for problems that only count if they last. One that is not reported in a call is over. */
+  /**
+   * Returns the current observations.
+   * @param lasts debounces problems that only count if they persist. One that is not reported in a call is over.
+   */
   current(lasts: Lasts): Observations;
 }
 
-/** Opens the sources of a product. */
+/** Opens the sources of a product, and returns its watch. */
 export type OpenWatch = (lab: ObservedLab) => Watch;
 
-/** A source in one node, for one start of that node. */
+/** A source of status (a poller or a connection) in one node, for one start of that node. */
 export interface Source {
-  /** The first question has not ended. */
+  /** True until the initial poll has finished. */
   readonly asking: boolean;
   readonly settled: boolean;
   freeze(frozen: boolean): void;
@@ -51,37 +57,42 @@ export interface SourceOptions {
 export type OpenSource<S> = (options: SourceOptions, node: WatchedNode) => S;
 export type NodeFilter = (node: FoundNode) => boolean;
 
-/** A lab while it is observed, as the watch of a product sees it. */
+/** The services that an observer provides to a product's watch. */
 export interface ObservedLab {
   readonly request: LabRequest;
   readonly engine: NodeAccess;
   readonly nodes: LabNodes;
   /**
-   * The verdict gets them anyway (`markLinks`). A watch only needs them for what is not a database, and for its own
-   * judgements.
+   * The known link faults. The verdict applies them to databases anyway (`markLinks`), so a watch only needs them for
+   * other things, and for its own decisions.
    */
   readonly links: KnownLinks;
   readonly now: () => Millis;
   /**
-   * Milliseconds since all sources had their first result, and 0 until then. In a large lab, that can be seconds after
-   * it was opened.
+   * Returns the milliseconds since all sources had their first result, and 0 until then. In a large lab, that can be
+   * seconds after observation began.
    */
   readonly settledFor: () => number;
-  /** All sources of a node share these, also those of nested watches. @param id the engine's id of the node */
+  /**
+   * Returns a node's sockets, which all its sources share, including those of nested watches.
+   * @param id the engine's id of the node
+   */
   readonly sockets: (id: string) => NodeSockets;
-  /** Reports that a view would be different now. */
+  /** Reports that the observations have changed. */
   readonly changed: () => void;
-  /** Reports an answer that equals the last one. Only ages change, so many of these share one view. */
+  /**
+   * Reports a response that equals the last one. Only timestamps change, so many of these are batched into one view.
+   */
   readonly confirmed: () => void;
   /** Includes a part in the life cycle. Parts are called in the order in which they were added, the watch last. */
   add<P extends Part>(part: P): P;
   /**
-   * Keeps one source on each node, or on those that it `includes`: opened at each start, frozen while the node is
-   * paused, and waited for.
+   * Maintains one source on each node, or on those that `includes` accepts. Each is opened when its node starts and
+   * frozen while it is paused, and the observer is not settled before its first result.
    */
   sources<S extends Source>(open: OpenSource<S>, includes?: NodeFilter): NodeSources<S>;
   /**
-   * Observes another product in the same lab, on all nodes or on those that it `includes`.
+   * Observes another product in the same lab, on all nodes or on those that `includes` accepts.
    * @returns a function for its current observations
    */
   nest(open: OpenWatch, includes?: NodeFilter): () => Observations;

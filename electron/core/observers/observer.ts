@@ -20,7 +20,7 @@ export interface Observations {
   readonly tunnels?: readonly TunnelView[];
   /** Absent or null if the product has no logical network of its own. */
   readonly logical?: LogicalView | null;
-  /** All of that network. It is the same object until it changes. */
+  /** The complete logical network. It is the same object until it changes. */
   readonly network?: LogicalNetwork | undefined;
   /** What the cluster stores or runs. Absent or null while that is unknown, and if it is not observed. */
   readonly entities?: EntitiesView | null;
@@ -36,7 +36,7 @@ export interface Observations {
   /** Members that no list of voters has, e.g. a learner. */
   readonly otherMembers?: readonly string[];
   /**
-   * Silent nodes that may be members, while the product's list cannot be read. They get a member's warnings and
+   * Unresponsive nodes that may be members, while the product's list cannot be read. They get a member's warnings and
    * repairs.
    */
   readonly possibleMembers?: readonly string[];
@@ -53,11 +53,11 @@ export interface ObserveContext {
   /** Called immediately after every change. */
   readonly onChange: () => void;
   readonly now: () => Millis;
-  /** The faults of links now. `Observer.nodes` is called after each change. Missing if there are never any. */
+  /** Returns the current link faults. `Observer.nodes` is called after each change. Missing if there are never any. */
   readonly links?: () => KnownLinks;
 }
 
-/** The open sources of one lab. */
+/** Observes one lab: keeps connections to its servers open, or polls them, and reports what they say. */
 export interface Observer {
   /** Opens and closes sources for the current nodes. Called first, and after each event of the engine. */
   nodes(nodes: readonly FoundNode[]): void;
@@ -65,7 +65,7 @@ export interface Observer {
   /** True once every source of the running nodes has responded, or is known not to exist or not to respond. */
   settled(): boolean;
   /**
-   * True while a problem has not lasted long enough for a warning, or is still being measured: then the warning may
+   * True while a problem has not persisted long enough for a warning, or is still being measured: then the warning may
    * follow soon.
    */
   awaitsWarnings?(): boolean;

@@ -11,11 +11,11 @@ import { withFollowersApart } from './followers-apart.ts';
 import type { ObservedLab, Part } from './observed-lab.ts';
 import type { Observations } from './observer.ts';
 
-/** For an answer. A lost SYN is sent again after one. */
-const knockSeconds = 2;
+/** The timeout of a TCP handshake. A lost SYN is retransmitted after one second. */
+const handshakeTimeoutSeconds = 2;
 
-/** The way from one follower to the port on which another one is asked for its vote. */
-interface Way {
+/** The route from one follower to the port on which another one receives vote requests. */
+interface PeerRoute {
   readonly database: DatabaseView;
   readonly from: string;
   readonly to: string;
@@ -23,38 +23,47 @@ interface Way {
   readonly address: string;
 }
 
-/** How the ways between the followers of a product are tried. */
+/** How the routes between the followers of a product are tested. */
 export interface PeerCheck {
   readonly code: Warning['code'];
-  /** A try costs so little that it can be made often. */
+  /** True if a test costs so little that it can run often. */
   readonly isCheap: boolean;
-  /** @param sockets those of `way.from` @returns null if the way is open, or the try says nothing about it */
-  whyBlocked(way: Way, sockets: NodeSockets): Promise<string | null>;
-  /** Without this, all followers that vote take part. */
+  /**
+   * Tests a route.
+   * @param sockets those of the node `route.from`
+   * @returns the error if the route is blocked; null if it is open, or the test was inconclusive
+   */
+  whyBlocked(route: PeerRoute, sockets: NodeSockets): Promise<string | null>;
+  /** Whether a node takes part. By default, all followers that vote do. */
   includes?(node: string): boolean;
 }
 
-/** Begins a TCP handshake, which the server does not see. */
-const knock: PeerCheck = {
+/** The default check: begins a TCP handshake, which the server does not see. */
+const handshakeCheck: PeerCheck = {
   code: 'replica/half-connected',
   isCheap: true,
   whyBlocked: async ({ address }, sockets) => {
-    const seconds = Math.ceil(knockSeconds * sockets.timeoutFactor);
-    const said = await readFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(ifSilent);
-    return said === null || said.length === 0 ? null : `${address}: ${said.toString()}`;
+    const seconds = Math.ceil(handshakeTimeoutSeconds * sockets.timeoutFactor);
+    const output = await readFile(sockets, `knock:${address} ${seconds}`, (seconds + 3) * 1000).catch(
+      ignoreUnresponsive,
+    );
+    return output === null || output.length === 0 ? null : `${address}: ${output.toString()}`;
   },
 };
 
-type Seen = Pick<Observations, 'databases' | 'warnings'>;
+type DatabaseObservations = Pick<Observations, 'databases' | 'warnings'>;
 
 /**
- * Followers only talk to their leader, so their status shows a firewall between two of them late or never. It can keep
- * them from electing the next leader.
- * @returns a function for every `current()`, which adds what tries of these ways have shown
+ * Starts testing the connections between followers. Followers only talk to their leader, so their status shows a
+ * firewall between two of them late or never, although it can keep them from electing the next leader.
+ * @returns a function to call in every `current()`, which adds the results to the observations
  */
-export function probePeers(lab: ObservedLab, check = knock): <S extends Seen>(seen: S) => S {
+export function probePeers(
+  lab: ObservedLab,
+  check = handshakeCheck,
+): <S extends DatabaseObservations>(observations: S) => S {
   const probe = lab.add(new PeerProbe(lab, check));
-  return (seen) => probe.judge(seen);
+  return (observations) => probe.judge(observations);
 }
 
 class PeerProbe implements Part {
@@ -72,28 +81,38 @@ class PeerProbe implements Part {
 
   close(): void {
     this.#closed = true;
-    this.#follow([]);
+    this.#updatePaths([]);
   }
 
-  judge<S extends Seen>(seen: S): S {
-    const blocked = this.#follow(this.#closed ? [] : seen.databases.flatMap((one) => this.#waysIn(one)));
-    if (blocked.length === 0) return seen;
-    // A server that has a dead connection beside a good one can send its vote into either.
-    const databases = seen.databases.map((one) =>
+  judge<S extends DatabaseObservations>(observations: S): S {
+    const blocked = this.#updatePaths(
+      this.#closed ? [] : observations.databases.flatMap((one) => this.#listRoutes(one)),
+    );
+    if (blocked.length === 0) return observations;
+    // One blocked direction is enough: a server that has a dead connection beside a good one can send its vote into
+    // either.
+    const databases = observations.databases.map((one) =>
       withFollowersApart(one, (a, b) =>
         blocked.some(
           ({ database, from, to }) => database === one && [from, to].every((end) => end === a.node || end === b.node),
         ),
       ),
     );
-    const own = blocked.map((way) => warningOf(this.check.code, way));
+    const newWarnings = blocked.map((route) => buildWarning(this.check.code, route));
     const isReplaced = (old: Warning) =>
-      own.some((one) => one.code === old.code && one.node === old.node && one.database === old.database);
-    return { ...seen, databases, warnings: [...seen.warnings.filter((old) => !isReplaced(old)), ...own] };
+      newWarnings.some((one) => one.code === old.code && one.node === old.node && one.database === old.database);
+    return {
+      ...observations,
+      databases,
+      warnings: [...observations.warnings.filter((old) => !isReplaced(old)), ...newWarnings],
+    };
   }
 
-  /** A server with a problem of its own, and a known fault of a link, have their warnings already. */
-  #waysIn(database: DatabaseView): readonly Way[] {
+  /**
+   * Lists the routes to test. Impaired servers and links with known faults are left out, because they have warnings
+   * already.
+   */
+  #listRoutes(database: DatabaseView): readonly PeerRoute[] {
     const { nodes, links } = this.lab;
     const { state, leader, voting } = tallyOf(database);
     if (!hasVotes(database) || state !== 'quorum' || leader === null) return [];
@@ -108,39 +127,42 @@ class PeerProbe implements Part {
       const host = addressOn(nodes.named(to), links.mainNetwork ?? 'mgmt');
       if (port === undefined || host === null) return [];
       return followers.flatMap(({ node: from }) => {
-        const { loss, roundTrip } = links.between(from, to, { port });
-        return from === to || loss + roundTrip > 0 ? [] : { database, from, to, address: `${host}:${port}` };
+        const { loss, roundTrip: roundTripMs } = links.between(from, to, { port });
+        return from === to || loss + roundTripMs > 0 ? [] : { database, from, to, address: `${host}:${port}` };
       });
     });
   }
 
-  /** Tries these ways from now on. @returns those that are blocked */
-  #follow(ways: readonly Way[]): readonly (Way & { readonly why: string })[] {
+  /** Tests exactly these routes from now on. @returns those that are blocked */
+  #updatePaths(routes: readonly PeerRoute[]): readonly (PeerRoute & { readonly why: string })[] {
     const next = new Map<string, ClientPath>();
-    const blocked = ways.flatMap((way) => {
-      const key = `${way.database.id} ${way.from} ${way.address}`;
-      const path = this.#paths.get(key) ?? this.#open(way);
+    const blocked = routes.flatMap((route) => {
+      const key = `${route.database.id} ${route.from} ${route.address}`;
+      const path = this.#paths.get(key) ?? this.#open(route);
       next.set(key, path);
       const why = path.result?.error?.message;
-      return why === undefined ? [] : { ...way, why };
+      return why === undefined ? [] : { ...route, why };
     });
     for (const [key, path] of this.#paths) if (!next.has(key)) path.close();
     this.#paths = next;
     return blocked;
   }
 
-  #open(way: Way): ClientPath {
+  #open(route: PeerRoute): ClientPath {
     const { lab, check } = this;
     const attempt = async (from: string) => {
-      const why = await check.whyBlocked(way, lab.sockets(lab.nodes.named(from)?.id ?? ''));
+      const why = await check.whyBlocked(route, lab.sockets(lab.nodes.named(from)?.id ?? ''));
       if (why !== null) throw new LabError('source/silent', why);
     };
     const pace = check.isCheap ? 'often' : 'rarely';
-    return new ClientPath({ pace, clients: () => [way.from], attempt, now: lab.now, onChange: lab.changed });
+    return new ClientPath({ pace, clients: () => [route.from], attempt, now: lab.now, onChange: lab.changed });
   }
 }
 
-const warningOf = (code: Warning['code'], { database, from, to, why }: Way & { readonly why: string }): Warning => ({
+const buildWarning = (
+  code: Warning['code'],
+  { database, from, to, why }: PeerRoute & { readonly why: string },
+): Warning => ({
   code,
   message: `${from} cannot connect to ${to} for ${database.short}, although both respond. The next election may need that.`,
   quote: { node: from, text: why },
@@ -151,8 +173,10 @@ const warningOf = (code: Warning['code'], { database, from, to, why }: Way & { r
   database: database.id,
 });
 
-/** A node that cannot be asked says nothing about the way, and its own sources report it. */
-function ifSilent(error: unknown): null {
+/**
+ * Ignores the error of a node that does not respond. That says nothing about the route, and its own sources report it.
+ */
+function ignoreUnresponsive(error: unknown): null {
   if (error instanceof LabError) return null;
   throw error;
 }

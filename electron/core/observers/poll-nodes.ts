@@ -5,29 +5,29 @@ import type { WatchedNode } from './node-sources.ts';
 import type { ObservedLab, SourceOptions } from './observed-lab.ts';
 import { PolledSource } from './polled-source.ts';
 
-/** A question that is put to every running node again and again. */
+/** A query that is sent to every running node at regular intervals. */
 export interface Poll<Report> {
   /**
-   * Asks one node, and must end within a time limit, as `askSocket` does. Reports are compared as JSON.
+   * Queries one node, and must finish within a timeout, as `askSocket` does. Reports are compared as JSON.
    * @throws LabError if the node does not respond
    */
   probe(node: { readonly node: string; readonly sockets: NodeSockets }): Promise<Report>;
-  /** Milliseconds between two questions; 1000 if absent. */
+  /** Milliseconds between two polls; 1000 if absent. */
   readonly every?: number;
 }
 
-/** What is known about one node. */
+/** A node, with the result of polling it. */
 export interface Seen<Report> extends WatchedNode {
-  /** It is running, and has answered the last question. */
+  /** True if the node is running, and responded to the last poll. */
   readonly answers: boolean;
-  /** It is too early to say that it does not respond. */
+  /** True while the initial poll is pending, so that it is too early to call the node unresponsive. */
   readonly asking: boolean;
-  /** The last one since the node started. It is kept while the node does not respond, and after it has stopped. */
+  /** The last report since the node started. It is kept while the node does not respond, and after it has stopped. */
   readonly report: Report | null;
   readonly lastAnswerAt: Millis | null;
 }
 
-/** Polls all nodes of a lab. @returns a function for what is known about each */
+/** Polls all nodes of a lab. @returns a function that gives the latest result for each */
 export function pollNodes<Report>(lab: ObservedLab, poll: Poll<Report>): () => readonly Seen<Report>[] {
   const sources = lab.sources((options) => new ProbeSource(options, poll));
   return () =>
@@ -43,7 +43,7 @@ export function pollNodes<Report>(lab: ObservedLab, poll: Poll<Report>): () => r
     });
 }
 
-/** @param source what was asked, e.g. `PostgreSQL` */
+/** Builds the record of whether and when a source last responded. @param source what was queried, e.g. `PostgreSQL` */
 export function observedBy(
   source: string,
   { answers, asking, lastAnswerAt }: Pick<Seen<unknown>, 'answers' | 'asking' | 'lastAnswerAt'>,
@@ -56,7 +56,7 @@ class ProbeSource<Report> extends PolledSource {
 
   constructor(
     private readonly options: SourceOptions,
-    private readonly question: Poll<Report>,
+    private readonly query: Poll<Report>,
   ) {
     super(options.now);
     void this.poll();
@@ -65,7 +65,7 @@ class ProbeSource<Report> extends PolledSource {
   protected async ask(): Promise<void> {
     const { node, sockets } = this.options;
     try {
-      this.report = await this.question.probe({ node, sockets });
+      this.report = await this.query.probe({ node, sockets });
       this.heard();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -78,6 +78,6 @@ class ProbeSource<Report> extends PolledSource {
   }
 
   protected pause(): number {
-    return this.question.every ?? 1000;
+    return this.query.every ?? 1000;
   }
 }

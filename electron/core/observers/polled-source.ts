@@ -1,17 +1,17 @@
 import type { Millis } from '../../../shared/model/observed.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 
-/** Milliseconds without a response that a busy machine or a starting server can take. */
-const slowest = 10_000;
+/** How long a busy machine or a starting server can take to respond. */
+const slowResponseMs = 10_000;
 
 /**
- * A source in a node that is polled, because it does not push everything it knows. There is one question at a time, and
- * none while the node is paused or after `close`.
+ * The base class for sources that poll a server in a node, because it does not push everything it knows. There is at
+ * most one poll at a time, and none while the node is paused or after `close`.
  */
 export abstract class PolledSource {
   #answers = false;
-  #tried = false;
-  #underWay = false;
+  #hasPolled = false;
+  #isPolling = false;
   #frozen = false;
   #closed = false;
   #lastAnswerAt: Millis | null = null;
@@ -27,23 +27,24 @@ export abstract class PolledSource {
     return this.#answers;
   }
 
-  /** The first question has not ended. */
+  /** True until the initial poll has finished. */
   get asking(): boolean {
-    return !this.#tried;
+    return !this.#hasPolled;
   }
 
-  /** Whoever waits for a complete view need not wait for this source. */
+  /** True once callers that wait for a complete view need not wait for this source. */
   get settled(): boolean {
     return !this.asking;
   }
 
-  /** When it last answered; kept while it does not respond. */
+  /** When the server last responded; kept while it does not respond. */
   get lastAnswerAt(): Millis | null {
     return this.#lastAnswerAt;
   }
 
   /**
-   * The engine has paused or resumed the node. A paused node would receive all questions at once when it is resumed.
+   * Called when the engine has paused or resumed the node. Polling stops meanwhile, or the node would receive all
+   * requests at once when it is resumed.
    */
   freeze(frozen: boolean): void {
     if (frozen === this.#frozen) return;
@@ -51,25 +52,28 @@ export abstract class PolledSource {
     this.#stopTimer();
     if (frozen) {
       this.#answers = false;
-      // Views show from now on that it does not respond, so the next result is news in any case.
+      // Views show the server as unresponsive from here on, so the next result is a change in any case.
       this.#reported = null;
     } else void this.poll();
   }
 
-  /** The node has stopped, or was replaced. The last known values are kept. */
+  /** Called when the node has stopped, or was replaced. The last known values are kept. */
   close(): void {
     this.#closed = true;
     this.#answers = false;
     this.#stopTimer();
   }
 
-  /** Asks once, and calls {@link heard} or {@link silent}. Only rejects for bugs in Quorate. */
+  /**
+   * Queries the server once, and calls {@link recordResponse} or {@link recordNoResponse}. Only rejects for bugs in
+   * Quorate.
+   */
   protected abstract ask(): Promise<void>;
 
-  /** Milliseconds until the next question. */
+  /** Returns the time until the next poll. */
   protected abstract pause(): number;
 
-  /** Called after each question, answered or not, except if the node is paused or the source is closed by then. */
+  /** Called after each poll, successful or not, unless the node is paused or the source is closed by then. */
   protected abstract asked(): void;
 
   protected get closed(): boolean {
@@ -81,14 +85,14 @@ export abstract class PolledSource {
     return !this.#frozen && !this.#closed;
   }
 
-  /** It does not respond, but has not been silent for long. */
+  /** True if the server does not respond, but not for so long that it must be down. */
   protected get mayBeSlow(): boolean {
-    return this.open && !this.#answers && this.now() - (this.#lastAnswerAt ?? this.#openedAt) < slowest;
+    return this.open && !this.#answers && this.now() - (this.#lastAnswerAt ?? this.#openedAt) < slowResponseMs;
   }
 
-  /** A question has not ended. */
+  /** True while a poll is in progress. */
   protected get underWay(): boolean {
-    return this.#underWay;
+    return this.#isPolling;
   }
 
   /** Whether these values differ from those of the last call, compared as JSON. */
@@ -98,36 +102,36 @@ export abstract class PolledSource {
     return this.#reported !== before;
   }
 
-  /** Records an answer. */
+  /** Records that the server has responded. */
   protected heard(): void {
     this.#answers = this.open;
     this.#lastAnswerAt = this.now();
   }
 
-  /** Records that there was no answer. */
+  /** Records that the server has not responded. */
   protected silent(): void {
     this.#answers = false;
   }
 
-  /** Asks now, unless a question has not ended. */
+  /** Polls now, unless a poll is in progress. */
   protected async poll(): Promise<void> {
-    if (this.#underWay || !this.open) return;
-    this.#underWay = true;
+    if (this.#isPolling || !this.open) return;
+    this.#isPolling = true;
     this.#stopTimer();
     try {
       await this.ask();
     } finally {
-      this.#underWay = false;
+      this.#isPolling = false;
     }
-    this.#tried = true;
+    this.#hasPolled = true;
     if (!this.open) return;
     this.asked();
     this.pollLater();
   }
 
-  /** Schedules the next question after {@link pause}, instead of the time that was set before. */
+  /** Schedules the next poll after {@link getPollIntervalMs}, replacing any earlier schedule. */
   protected pollLater(): void {
     this.#stopTimer();
-    if (this.open && !this.#underWay) this.#stopTimer = nodeTimers.after(this.pause(), () => void this.poll());
+    if (this.open && !this.#isPolling) this.#stopTimer = nodeTimers.after(this.pause(), () => void this.poll());
   }
 }

@@ -5,17 +5,17 @@ import type { Quorum } from '../../../shared/model/quorum.ts';
 import { advise, quoted, type AdviceWithRemedy } from '../../../shared/verdict/remedy.ts';
 import type { Lasts } from './lasting.ts';
 
-/** Milliseconds that a disagreement must last, since followers do not learn about a new leader at the same time. */
-const disagreementLasts = 1000;
+/** How long a disagreement must persist, since followers do not all learn about a new leader at the same time. */
+const disagreementDebounceMs = 1000;
 
-/** A warning if nodes name different leaders for too long. */
-export function disagreement(database: DatabaseView, lasts: Lasts): readonly Warning[] {
+/** Returns a warning if nodes have named different leaders for too long. */
+export function disagreement(database: DatabaseView, hasPersisted: Lasts): readonly Warning[] {
   const sentence = quorumOf(database).disagreement;
-  if (sentence === null || !lasts(`${database.id} disagreement`, disagreementLasts)) return [];
+  if (sentence === null || !hasPersisted(`${database.id} disagreement`, disagreementDebounceMs)) return [];
   return [{ code: 'database/disagreement', message: sentence, database: database.id }];
 }
 
-/** The warning about a server of another cluster. */
+/** Builds the warning about a server that belongs to another cluster than the rest of the lab. */
 export const foreignWarning = (lab: string, { id, short }: DatabaseView, { node, clusterId }: Replica): Warning => ({
   code: 'replica/foreign',
   message: `${short} on ${node} is in another cluster${clusterId === null ? '' : ` (ID ${clusterId})`}. The other nodes never see what clients write to it.`,
@@ -24,11 +24,11 @@ export const foreignWarning = (lab: string, { id, short }: DatabaseView, { node,
   database: id,
 });
 
-/** {@link foreignWarning} for each such server. */
+/** Returns a {@link foreignWarning} for each server of another cluster. */
 export const foreignWarnings = (lab: string, database: DatabaseView): readonly Warning[] =>
   database.replicas.filter(({ foreign }) => foreign === true).map((one) => foreignWarning(lab, database, one));
 
-/** A warning for each server that cannot vote although it responds. */
+/** Returns a warning for each server that responds, but is impaired so that it cannot vote. */
 export function impairments({ id, replicas }: DatabaseView): readonly Warning[] {
   return replicas.flatMap(({ node, impaired }) => {
     if (impaired === undefined) return [];
@@ -43,7 +43,7 @@ export function impairments({ id, replicas }: DatabaseView): readonly Warning[] 
   });
 }
 
-/** The advice for a running node that is not a member. */
+/** Builds the advice for a running node that is not a member. */
 export function joinAdvice(lab: string, node: string): AdviceWithRemedy {
   const remove = quoted(lab, { do: 'remove-member', node });
   return {
@@ -52,18 +52,18 @@ export function joinAdvice(lab: string, node: string): AdviceWithRemedy {
   };
 }
 
-/** How to bring back the missing voters, e.g. `Start node-2 · Resume node-3`; empty if there are none. */
+/** Says how to bring back the missing voters, e.g. `Start node-2 · Resume node-3`; empty if there are none. */
 export function remedies(database: DatabaseView, quorum: Quorum): string {
-  const away = quorum.members.filter((node) => !quorum.voting.includes(node));
-  return away.flatMap((node) => remedy(node, database) ?? []).join(' · ');
+  const missingVoters = quorum.members.filter((node) => !quorum.voting.includes(node));
+  return missingVoters.flatMap((node) => describeVoterRepair(node, database) ?? []).join(' · ');
 }
 
-function remedy(node: string, { replicas }: DatabaseView): string | null {
+function describeVoterRepair(node: string, { replicas }: DatabaseView): string | null {
   const replica = replicas.find((one) => one.node === node);
   if (replica === undefined) return null;
   if (replica.kind === 'frozen') return `Resume ${node}`;
   if (replica.kind === 'gone') return `Start ${node}`;
   if (!replica.answers) return `Restart ${node}`;
-  const isApart = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
-  return isApart ? `Reconnect ${node} to the others` : null;
+  const isDisconnected = replica.cut === true || replica.cutFrom !== undefined || replica.peers !== undefined;
+  return isDisconnected ? `Reconnect ${node} to the others` : null;
 }
