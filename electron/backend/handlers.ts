@@ -38,13 +38,14 @@ import type { Terminals } from '../features/terminals/terminals.ts';
 import type { Walkthroughs } from '../features/walkthroughs/walkthroughs.ts';
 import { resolveWords } from '../core/labs/resolve-words.ts';
 
-/** Milliseconds that `inspect` waits for sources that do not respond. */
-const inspectTimeout = 10_000;
+/** How long `lab.inspect` waits for unresponsive sources. */
+const inspectTimeoutMs = 10_000;
 
+/** The backend services that the RPC handlers delegate to. */
 export interface HandlerParts {
   readonly engine: Engines;
   readonly health: {
-    /** Checks the engine, or searches for one. */
+    /** Checks the health of the engine, or searches for one if there is none yet. */
     look(): Promise<EngineHealth>;
     watch(onHealth: (health: EngineHealth) => void): () => void;
   };
@@ -58,7 +59,7 @@ export interface HandlerParts {
   readonly terminals: Terminals;
   readonly captures: Captures;
   readonly captureResults: CaptureResults;
-  /** Only the app has them. */
+  /** Records the incidents of watched labs. Present only in the app, not on the command line. */
   readonly incidents?: Incidents;
   readonly trials: Trials;
   readonly writings: Writings;
@@ -69,13 +70,13 @@ export interface HandlerParts {
   readonly challenges: Challenges;
 }
 
-/** Connects each call and topic of the contract with the code that implements it. */
-export function createHandlers(parts: HandlerParts): Handlers {
-  const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = parts;
-  const { challenges, actions, transfers } = parts;
-  const networks = new Networks(parts);
-  const uploads = new Uploads(parts.engine);
-  const cards = new RecipeCards(parts);
+/** Maps each call and topic (subscription) of the RPC contract to the backend service that implements it. */
+export function createHandlers(deps: HandlerParts): Handlers {
+  const { health, targets, images, recipes, labs, runs, terminals, captures, trials, results, walkthroughs } = deps;
+  const { challenges, actions, transfers } = deps;
+  const networks = new Networks(deps);
+  const uploads = new Uploads(deps.engine);
+  const cards = new RecipeCards(deps);
   /**
    * Validates a request first, so that invalid input is reported as such even if there is no engine to list the
    * existing labs.
@@ -93,7 +94,7 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'engine.look': () => health.look(),
       'engine.places': ({ check }) => targets.list(check === true),
       'engine.forget': () => targets.forgetRemoved(),
-      'damaged.remove': ({ path }) => parts.damaged.remove(path),
+      'damaged.remove': ({ path }) => deps.damaged.remove(path),
       'recipe.list': () => cards.list(),
       'recipe.look': async (source) => recipes.look(source),
       'recipe.approve': (approval) => recipes.approve(approval),
@@ -109,10 +110,10 @@ export function createHandlers(parts: HandlerParts): Handlers {
         ),
       'lab.deploy': async (input) => {
         const started = await runs.deploy(validated(input));
-        // That of an earlier lab with this name.
+        // Discard the capture and the Keep writing state of any earlier lab with this name.
         await captures.discard(started.lab);
-        parts.writings.discard(started.lab);
-        // The deploy is running by now, so a file of progress that cannot be written must not hide it.
+        deps.writings.discard(started.lab);
+        // The deploy is already running, so a failure to write the walkthrough's progress file is only a warning.
         const warning = await walkthroughs.deployed(started.lab);
         return warning === null ? started : { ...started, warning };
       },
@@ -121,11 +122,11 @@ export function createHandlers(parts: HandlerParts): Handlers {
         return checkFile(text, fileName, path === undefined ? recipes : beside(recipes, dirname(path)));
       },
       'lab.inspect': ({ lab, usage = true, warnings = true, afresh = false }) =>
-        labs.inspect(lab, { timeout: inspectTimeout, warnings, usage, afresh }),
+        labs.inspect(lab, { timeout: inspectTimeoutMs, warnings, usage, afresh }),
       'lab.past': async ({ lab, at }) => labs.past(lab, at),
       'lab.script': async (target) => ({ script: await runs.script(target) }),
-      'lab.documents': ({ lab }) => labDocuments(parts, lab),
-      'lab.nodeLines': async ({ lab }) => (await parts.engine.of(lab)).traits.lines.actions,
+      'lab.documents': ({ lab }) => labDocuments(deps, lab),
+      'lab.nodeLines': async ({ lab }) => (await deps.engine.of(lab)).traits.lines.actions,
       'lab.followUps': ({ lab }) => runs.followUps(lab),
       'lab.finish': ({ lab, from }) => runs.finish(lab, from),
       'lab.destroy': ({ lab, keepSnapshots }) => runs.destroy(lab, keepSnapshots),
@@ -137,9 +138,9 @@ export function createHandlers(parts: HandlerParts): Handlers {
         if (force !== true) await runs.guardNodes(lab, action, [node]);
         await actions.onNode(lab, node, action);
       },
-      'node.resolve': (input) => resolveWords(parts, input),
+      'node.resolve': (input) => resolveWords(deps, input),
       'upload.existing': (target, signal) => uploads.existing(target, signal),
-      'upload.start': async (asked) => ({ id: await uploads.start(asked) }),
+      'upload.start': async (request) => ({ id: await uploads.start(request) }),
       'upload.write': (part) => uploads.write(part),
       'upload.end': ({ id }) => uploads.end(id),
       'upload.cancel': ({ id }) => uploads.cancel(id),
@@ -147,14 +148,14 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'links.set': (input, signal) => actions.setLinks(input, signal),
       'links.partition': (input, signal) => actions.partition(input, signal),
       'links.heal': (input, signal) => actions.heal(input, signal),
-      'links.preview': async (input) => previewLinks({ engine: await parts.engine.of(input.lab), labs, images }, input),
+      'links.preview': async (input) => previewLinks({ engine: await deps.engine.of(input.lab), labs, images }, input),
       'links.check': async ({ on, build = false }, signal) =>
-        checkKernel({ engine: await parts.engine.at(on), images }, build, signal),
+        checkKernel({ engine: await deps.engine.at(on), images }, build, signal),
       'network.inspect': ({ lab }) => networks.inspect(lab),
       'network.past': async ({ lab, at }) => labs.network(lab, at),
       'network.flows': ({ lab, id }, signal) => networks.flows(lab, id, signal),
-      'network.trace': ({ lab, ...asked }, signal) => networks.trace(lab, asked, signal),
-      'capture.start': ({ lab, ...asked }, signal) => captures.start(lab, asked, signal),
+      'network.trace': ({ lab, ...request }, signal) => networks.trace(lab, request, signal),
+      'capture.start': ({ lab, ...request }, signal) => captures.start(lab, request, signal),
       'capture.stop': ({ lab }) => captures.stop(lab),
       'capture.discard': ({ lab }) => captures.dismiss(lab),
       'capture.packets': async ({ id, from, count }) => captures.need(id).rows(from, count),
@@ -163,22 +164,22 @@ export function createHandlers(parts: HandlerParts): Handlers {
       'member.add': ({ lab }) => runs.addMember(lab),
       'member.replace': ({ lab, node, force }) => runs.replaceMember(lab, node, force ?? false),
       'member.remove': ({ lab, node, force }) => runs.removeMember(lab, node, force ?? false),
-      'lab.action': async ({ lab, ...asked }) => (await trials.upgradeAll(lab, asked)) ?? runs.action(lab, asked),
-      'action.caution': async ({ lab, ...asked }) => ({ caution: await runs.caution(lab, asked) }),
-      'disk.break': ({ lab, ...asked }) => runs.breakDisks(lab, asked),
+      'lab.action': async ({ lab, ...request }) => (await trials.upgradeAll(lab, request)) ?? runs.action(lab, request),
+      'action.caution': async ({ lab, ...request }) => ({ caution: await runs.caution(lab, request) }),
+      'disk.break': ({ lab, ...request }) => runs.breakDisks(lab, request),
       'lab.possibleActions': ({ lab, node }) => runs.possibleActions(lab, node ?? null),
-      'lab.drill': ({ lab, ...asked }) => trials.drill(lab, asked),
+      'lab.drill': ({ lab, ...request }) => trials.drill(lab, request),
       'drill.repair': ({ runId }) => trials.repair(runId),
       'experiment.list': ({ lab }) => trials.experiments(lab),
       'experiment.preview': ({ lab, source }) => trials.previewExperiment(lab, source),
-      'lab.experiment': ({ lab, ...asked }) => trials.experiment(lab, asked),
+      'lab.experiment': ({ lab, ...request }) => trials.experiment(lab, request),
       'experiment.report': ({ id }) => results.experiment(id),
       'result.report': ({ kind, id }) => results.report(kind, id),
-      'result.file': ({ id, from }) => parts.captureResults.file(id, from),
-      'proof.preview': ({ lab, ...asked }) => trials.previewProof(lab, asked),
-      'lab.prove': ({ lab, ...asked }) => trials.prove(lab, asked),
-      'writing.start': ({ lab }) => parts.writings.start(lab),
-      'writing.stop': ({ lab }) => parts.writings.stop(lab),
+      'result.file': ({ id, from }) => deps.captureResults.file(id, from),
+      'proof.preview': ({ lab, ...request }) => trials.previewProof(lab, request),
+      'lab.prove': ({ lab, ...request }) => trials.prove(lab, request),
+      'writing.start': ({ lab }) => deps.writings.start(lab),
+      'writing.stop': ({ lab }) => deps.writings.stop(lab),
       'snapshot.list': ({ lab }) => runs.snapshots(lab),
       'snapshot.take': ({ lab, name, force }) => runs.takeSnapshot(lab, name, force),
       'snapshot.restore': ({ lab, name }) => runs.restoreSnapshot(lab, name),
@@ -231,22 +232,22 @@ export function createHandlers(parts: HandlerParts): Handlers {
       labs: (_input, push) => labs.watchList(push),
       lab: ({ lab, boundPortsOnly, usage }, push, end) => {
         const stop = labs.watch(lab, boundPortsOnly ? (view) => push(withBoundPorts(view)) : push, end, usage);
-        const leave = parts.incidents?.follow(lab);
+        const stopFollowing = deps.incidents?.follow(lab);
         return () => {
-          leave?.();
+          stopFollowing?.();
           stop();
         };
       },
       network: ({ lab }, push, end) => labs.watchNetwork(lab, push, end),
       events: ({ lab }, push) => labs.watchEvents(lab, push),
-      logs: (input, push, end) => watchLogs(parts, input, push, end),
+      logs: (input, push, end) => watchLogs(deps, input, push, end),
       capture: ({ lab }, push) => captures.watch(lab, push),
-      writing: ({ lab }, push) => parts.writings.watch(lab, push),
+      writing: ({ lab }, push) => deps.writings.watch(lab, push),
       dataProgress: ({ id }, push) => transfers.watch(id, push),
       run: ({ runId }, push) => runs.watch(runId, push),
       runs: (_input, push) => runs.watchAll(push),
-      history: ({ lab }, push) => parts.history.watch(lab, push),
-      damaged: (_input, push) => parts.damaged.watch(push),
+      history: ({ lab }, push) => deps.history.watch(lab, push),
+      damaged: (_input, push) => deps.damaged.watch(push),
       notStored: (_input, push) => results.watchFailures(push),
       results: (_input, push) => results.watch(push),
       experiments: (_input, push) => results.lines.experiment.watch(push),

@@ -8,13 +8,16 @@ import type { RecipeStore } from '../core/recipe-folders/recipe-store.ts';
 import { recipeOf } from '../core/recipes/catalogue.ts';
 import type { Recipe } from '../core/recipes/recipe.ts';
 
-/** Milliseconds between two looks at the folder of a watched lab's recipe. */
-const folderInterval = 5000;
+/** How often the recipe folder of a watched lab is polled for changes. */
+const folderPollIntervalMs = 5000;
 
-/** What screens and the command line get to know about recipes. */
+/**
+ * Provides recipe cards, the descriptions of recipes that the app's screens and the command line show, once or as
+ * subscriptions.
+ */
 export class RecipeCards {
   constructor(
-    private readonly parts: {
+    private readonly deps: {
       readonly recipes: RecipeStore;
       readonly images: Pick<Images, 'state'>;
       readonly labs: Pick<Labs, 'find' | 'watchList'>;
@@ -22,12 +25,15 @@ export class RecipeCards {
   ) {}
 
   list(): Promise<readonly RecipeCard[]> {
-    return Promise.all(this.parts.recipes.values().map((recipe) => this.#card(recipe)));
+    return Promise.all(this.deps.recipes.values().map((recipe) => this.#card(recipe)));
   }
 
-  /** @throws LabError 'input/unknown' if there is no such lab */
+  /**
+   * Returns the card of the recipe that a lab was deployed with, or the reason why that is unavailable.
+   * @throws LabError 'input/unknown' if there is no such lab
+   */
   async ofLab(lab: string): Promise<LabRecipe> {
-    const { labs, recipes } = this.parts;
+    const { labs, recipes } = this.deps;
     const found = await labs.find(lab);
     let recipe: Recipe;
     try {
@@ -40,33 +46,33 @@ export class RecipeCards {
     return { card: await this.#card(recipe), ...(changed === undefined ? {} : { changed }) };
   }
 
-  /** Passes on {@link list} now and after each change. @returns a function that stops this */
+  /** Pushes the result of {@link list} now and after each change. @returns a function that unsubscribes */
   watchList(push: (cards: readonly RecipeCard[]) => void, end: (error: WireError) => void): () => void {
-    const cards = new Newest(() => this.list(), push, end);
-    const stop = this.parts.recipes.onChange(cards.update);
+    const cards = new LatestValue(() => this.list(), push, end);
+    const stop = this.deps.recipes.onChange(cards.update);
     return () => {
       stop();
       cards.close();
     };
   }
 
-  /** The same for {@link ofLab}. */
+  /** Pushes the result of {@link getLabRecipe} now and after each change. @returns a function that unsubscribes */
   watchLab(lab: string, push: (recipe: LabRecipe) => void, end: (error: WireError) => void): () => void {
     let timer: NodeJS.Timeout | undefined;
     const pushAndWait = (value: LabRecipe) => {
       clearInterval(timer);
-      if (value.card?.version?.folder !== undefined) timer = setInterval(recipe.update, folderInterval).unref();
+      if (value.card?.version?.folder !== undefined) timer = setInterval(recipe.update, folderPollIntervalMs).unref();
       push(value);
     };
-    const recipe = new Newest(() => this.ofLab(lab), pushAndWait, end);
-    let made: number | null | undefined;
+    const recipe = new LatestValue(() => this.ofLab(lab), pushAndWait, end);
+    let lastCreatedAt: number | null | undefined;
     const stops = [
-      this.parts.recipes.onChange(recipe.update),
-      // A new lab with this name can bring another version.
-      this.parts.labs.watchList((labs) => {
-        const now = labs.find(({ name }) => name === lab)?.createdAt;
-        if (typeof now === 'number' && now !== made) recipe.update();
-        made = now;
+      this.deps.recipes.onChange(recipe.update),
+      // A new lab with the same name may use another version of the recipe.
+      this.deps.labs.watchList((labs) => {
+        const createdAt = labs.find(({ name }) => name === lab)?.createdAt;
+        if (typeof createdAt === 'number' && createdAt !== lastCreatedAt) recipe.update();
+        lastCreatedAt = createdAt;
       }),
     ];
     return () => {
@@ -77,13 +83,13 @@ export class RecipeCards {
   }
 
   async #card(recipe: Recipe): Promise<RecipeCard> {
-    const version = this.parts.recipes.versionOf(recipe);
-    const card = await cardOf(recipe, this.parts.images.state(recipe.image));
+    const version = this.deps.recipes.versionOf(recipe);
+    const card = await cardOf(recipe, this.deps.images.state(recipe.image));
     return version === undefined ? card : { ...card, version };
   }
 }
 
-/** The card of a recipe. The state of its image is `unknown` while there is no engine. */
+/** Builds the card of a recipe. The state of its image is `unknown` while there is no engine. */
 export async function cardOf({ info, canary, data }: Recipe, state: ReturnType<Images['state']>): Promise<RecipeCard> {
   const drills = canary === undefined ? {} : { drills: { database: canary.database } };
   const loads = data === undefined ? {} : ({ loadsData: true, addsData: data.accepts.includes('add') } as const);
@@ -91,12 +97,12 @@ export async function cardOf({ info, canary, data }: Recipe, state: ReturnType<I
 }
 
 /**
- * Reads a value at once and after each `update`, and passes it on if it differs. Only a failure of the first reading
- * ends it.
+ * Reads a value at once and after each `update`, and pushes it if it has changed. The results of superseded reads are
+ * dropped. Only a failure before the first value ends the subscription.
  */
-class Newest<T> {
-  #asked = 0;
-  #last: string | null = null;
+class LatestValue<T> {
+  #latestReadId = 0;
+  #lastJson: string | null = null;
 
   constructor(
     private readonly read: () => Promise<T>,
@@ -107,19 +113,20 @@ class Newest<T> {
   }
 
   readonly update = (): void => {
-    const asked = ++this.#asked;
-    const pass = (value: T) => {
+    const readId = ++this.#latestReadId;
+    const pushIfChanged = (value: T) => {
       const text = JSON.stringify(value);
-      if (asked !== this.#asked || text === this.#last) return;
-      this.#last = text;
+      if (readId !== this.#latestReadId || text === this.#lastJson) return;
+      this.#lastJson = text;
       this.push(value);
     };
-    // A lab is gone for a moment while it is replaced, and so is an engine that restarts.
-    const fail = (error: unknown) => asked === this.#asked && this.#last === null && this.end(toWireError(error));
-    Promise.resolve().then(this.read).then(pass, fail);
+    // Ignore later failures: a lab is briefly gone while it is replaced, and so is an engine that restarts.
+    const fail = (error: unknown) =>
+      readId === this.#latestReadId && this.#lastJson === null && this.end(toWireError(error));
+    Promise.resolve().then(this.read).then(pushIfChanged, fail);
   };
 
   close(): void {
-    this.#asked++;
+    this.#latestReadId++;
   }
 }

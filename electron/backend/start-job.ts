@@ -6,26 +6,27 @@ import { lastingCommand } from '../lib/lasting-command.ts';
 import { packageRoot } from '../lib/package-root.ts';
 
 /**
- * Work on a lab that goes on when the command or the app has ended. Each ends by itself, at the latest with its lab.
+ * The background jobs on a lab that continue after the command or the app has exited. Each ends by itself, at the
+ * latest when its lab is destroyed.
  */
 export const jobNames = ['guard-timed-links', 'notice-challenge'] as const;
 export type JobName = (typeof jobNames)[number];
 
 /**
- * Runs a job in a process of its own (`job.ts`).
- * @param state the folder for its errors
+ * Starts a job in a detached process (`job.ts`).
+ * @param stateFolder the folder of `jobs.log`, which receives the job's stderr
  * @throws Error if the process does not start
  */
-export async function startJob(state: string, job: JobName, lab: string): Promise<void> {
-  await mkdir(state, { recursive: true, mode: 0o700 });
-  const log = await open(join(state, 'jobs.log'), 'a', 0o600);
+export async function startJob(stateFolder: string, job: JobName, lab: string): Promise<void> {
+  await mkdir(stateFolder, { recursive: true, mode: 0o700 });
+  const log = await open(join(stateFolder, 'jobs.log'), 'a', 0o600);
   try {
-    const [program = '', ...words] = lastingCommand(join(packageRoot, 'dist', 'job.js'), process.env);
-    const child = spawn(program, [...words, job, lab], {
+    const [program = '', ...args] = lastingCommand(join(packageRoot, 'dist', 'job.js'), process.env);
+    const child = spawn(program, [...args, job, lab], {
       detached: true,
       windowsHide: true,
       stdio: ['ignore', 'ignore', log.fd],
-      // In the desktop app, this program is Electron's.
+      // In the desktop app the program is Electron, which must be told to run as Node.js.
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
     });
     child.unref();

@@ -49,51 +49,54 @@ import { guardTimedLinks } from '../core/runs/guard-timed-links.ts';
 import { DirectChanges } from '../core/runs/history/direct-changes.ts';
 import { startJob, type JobName } from './start-job.ts';
 
+/** Options for {@link createWorkbench}. */
 export interface WorkbenchOptions {
-  /** Finds the engine. Tests pass their own. */
+  /** Discovers the engine. Tests pass their own. */
   readonly watch?: EngineWatch;
-  /** The caller's engines, so that they are not searched for again. The workbench closes them. */
+  /**
+   * The engines that the caller has already discovered, so that discovery is not repeated. The workbench closes them.
+   */
   readonly targets?: EngineTargets | undefined;
-  /** By kind. Default: those of `products/`, and the shipped folders. */
+  /** The recipes, by kind. By default those in `products/`, and the shipped recipe folders. */
   readonly recipes?: ReadonlyMap<string, Recipe>;
-  /** Folder with `images/`, absolute. */
+  /** The absolute path of the folder that contains `images/`. */
   readonly resources?: string;
-  /** Builds missing node images in the background, so that the first deploy is faster. */
+  /** Whether to build missing node images in the background, so that the first deploy is faster. */
   readonly makesImages?: boolean;
-  /** Stores the incidents of the labs that are watched. */
+  /** Whether to store the incidents of the labs that are being watched. */
   readonly keepsIncidents?: boolean;
-  /** `asked`: a command about one lab does not list the others. */
+  /** Which labs to list. With `asked`, a command about one lab does not list the others. */
   readonly scope?: InventoryScope;
   /** See `LabsParts.keepsPast`. */
   readonly keepsPast?: boolean;
 }
 
-/** The options of the app, with those that `npm start` passes in the environment. */
+/** Returns the workbench options of the app, including those that `npm start` passes in the environment. */
 export const startOptions = (): WorkbenchOptions => ({
   makesImages: process.env['QUORATE_MAKE_IMAGES'] === 'yes',
   keepsIncidents: true,
 });
 
-/** The whole backend, as the browser, the desktop app and the command line use it. */
+/** The whole backend, as used by all entry points: the browser, the desktop app and the command line. */
 export interface Workbench {
   readonly handlers: Handlers;
-  /** The engines that are available now; calls throw `engine/unreachable` while there is none. */
+  /** The engines that are currently available. Calls throw `engine/unreachable` while there is none. */
   readonly engine: Engines;
-  /** For reading the user's files in this process. */
+  /** The recipe catalogue, for validating the user's files in this process. */
   readonly recipes: Catalogue;
-  /** For a capture whose packets are passed on as they come. */
+  /** Opens a packet capture whose packets are streamed as they arrive. */
   readonly openCapture: OpenCapture;
-  /** For a recipe test, which makes its labs through the calls. */
+  /** The records of running trials, for a recipe test, which creates its labs through RPC calls. */
   readonly openTrials: OpenTrials;
-  /** Does a job in this process. @throws LabError */
+  /** Runs a background job in this process. @throws LabError */
   runJob(job: JobName, lab: string): Promise<void>;
-  /** Ends shells, captures, observers and the search for an engine. Labs stay as they are. */
+  /** Closes shells, captures and observers, and stops engine discovery. Labs keep running. */
   close(): Promise<void>;
 }
 
 /**
- * Creates the backend without waiting for an engine. Calls that need one fail with `engine/unreachable`
- * until one responds. Topics then update automatically.
+ * Creates the backend and wires its services together, without waiting for an engine. Calls that need an engine fail
+ * with `engine/unreachable` until one responds. Topics then update automatically.
  */
 export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const recipes = allRecipes(options.recipes === undefined ? {} : { builtIn: options.recipes, shipped: null });
@@ -111,17 +114,19 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   const turns = turnsIn(stateFolder(thisHost()));
   const history = new History(join(stateFolder(thisHost()), 'history'));
   const openChanges = new OpenChanges(stateFolder(thisHost()));
-  const changeWarning = async (lab: string): Promise<Warning | null> => {
+  const findChangeWarning = async (lab: string): Promise<Warning | null> => {
     if (await runs.isChangedElsewhere(lab, await engine.of(lab))) return changingWarning(lab);
-    const open = await openChanges.of(lab, () => engine.list(lab));
-    return open === null || (await runs.isChanging(lab, await engine.of(lab))) ? null : interruptedWarning(lab, open);
+    const openChange = await openChanges.of(lab, () => engine.list(lab));
+    return openChange === null || (await runs.isChanging(lab, await engine.of(lab)))
+      ? null
+      : interruptedWarning(lab, openChange);
   };
   const labs = new Labs({
     engine,
     recipes,
     scope: options.scope,
     keepsPast: options.keepsPast,
-    openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? changeWarning(lab),
+    openRun: async (lab) => (await trialWarning(engine, openTrials, lab)) ?? findChangeWarning(lab),
     beingTaken: async (lab) => beingTaken(await engine.of(lab), lab),
     watchHistory: (lab, onHistory) => history.watch(lab, onHistory),
   });
@@ -148,20 +153,20 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     onRun,
     onDestroyed: (lab) => removeEarlierData(stateFolder(thisHost()), lab),
     warningsOf: async (lab): Promise<readonly Warning[]> => (challenges.conceals(lab) ? [] : labs.productWarnings(lab)),
-    // The engine of a caller is not shared with other processes.
+    // An engine that the caller passes in is not shared with other processes, so it needs no lock.
     ...(options.watch === undefined ? { lockLab } : {}),
   });
-  const open: OpenCapture = (...asked) => openCapture({ engine, labs, images, recipes }, ...asked);
+  const openLabCapture: OpenCapture = (...args) => openCapture({ engine, labs, images, recipes }, ...args);
   const captureResults = new CaptureResults(stateFolder(thisHost()), results);
-  const captures = new Captures(open, (lab, capture) =>
+  const captures = new Captures(openLabCapture, (lab, capture) =>
     captureResults.keep(lab, capture).catch((error: unknown) => {
-      // No page may be left to show it, e.g. when the backend ends.
+      // Report the failure through Results too, since no page may be left to show it, e.g. when the backend exits.
       results.notStored(error);
       throw error;
     }),
   );
   const incidents = new Incidents(labs, async (incident): Promise<void> => {
-    // Results would show the trouble of a challenge.
+    // Do not store it, because Results would reveal the trouble that a challenge conceals.
     if (challenges.conceals(incident.lab)) return;
     await results.lines.incident.add(incident).catch((error: unknown) => results.notStored(error));
   });
@@ -181,12 +186,12 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
   // Failures are reported in the engine's health.
   health.look().catch(() => undefined);
   const closing = new AbortController();
-  const makeAll = async () => {
+  const prebuildImages = async () => {
     await targets.whenReady(closing.signal);
     await makeImages(nodeImages(recipes), (name) => images.prebuild(name, () => {}, closing.signal), closing.signal);
   };
-  // `images` keeps the error of a failed build for the card of its recipe. Only closing rejects this.
-  const making = options.makesImages === true ? makeAll().catch(() => undefined) : Promise.resolve();
+  // `images` stores the error of a failed build for the recipe's card. This promise rejects only on close.
+  const prebuilding = options.makesImages === true ? prebuildImages().catch(() => undefined) : Promise.resolve();
   const client = directClient(() => handlers);
   const walkthroughs = createWalkthroughs({ client, engine, labs, recipes, terminals: terminals.shells });
   const records = recordsIn(stateFolder(thisHost()));
@@ -195,13 +200,13 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     const connect = () => targets.look().then(() => runs.depsOf(lab));
     return guardTimedLinks(connect, lab, () => actions.keepLinks(lab, closing.signal), closing.signal);
   };
-  const later = (job: JobName) => (lab: string) => startJob(stateFolder(thisHost()), job, lab);
+  const createJobStarter = (job: JobName) => (lab: string) => startJob(stateFolder(thisHost()), job, lab);
   const actions = new DirectChanges({ engine, labs, images }, history, {
     refuseDuringTrial: (lab) => runs.refuseDuringTrial(lab),
-    guardLinks: (...asked) => runs.guardLinks(...asked),
-    guardEnd: later('guard-timed-links'),
+    guardLinks: (...args) => runs.guardLinks(...args),
+    guardEnd: createJobStarter('guard-timed-links'),
   });
-  const noticeLater = later('notice-challenge');
+  const noticeLater = createJobStarter('notice-challenge');
   const challenges = new Challenges({ client, engine, openTrials, recipes, records, results, history, noticeLater });
   const handlers = createHandlers({
     engine,
@@ -229,12 +234,12 @@ export function createWorkbench(options: WorkbenchOptions = {}): Workbench {
     handlers: concealing(handlers, challenges),
     engine,
     recipes,
-    openCapture: open,
+    openCapture: openLabCapture,
     openTrials,
     runJob,
     close: async () => {
       closing.abort();
-      await making;
+      await prebuilding;
       await challenges.close();
       await walkthroughs.close();
       await terminals.dispose();

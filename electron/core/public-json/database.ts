@@ -4,7 +4,7 @@ import type * as Json from '../../../shared/public/index.ts';
 import { adviceKeys } from './advice.ts';
 import type { Keys } from './keys.ts';
 
-/** The source and the age of a value. */
+/** The public JSON keys that give the source and the age of an observed value. */
 export const observedKeys: Keys<Observed, Json.Observed> = {
   source: 'text',
   observedAt: 'number',
@@ -76,7 +76,7 @@ const traitsKeys: Keys<Traits, Json.Traits> = {
   lagSource: 'text',
 };
 
-/** A database before it runs. */
+/** The public JSON keys of a database's static description, which is known before it runs. */
 export const databaseInfoKeys: Keys<DatabaseInfo, Json.DatabaseInfo> = {
   protocol: 'text',
   traits: traitsKeys,
@@ -86,7 +86,10 @@ export const databaseInfoKeys: Keys<DatabaseInfo, Json.DatabaseInfo> = {
   ports: { peers: 'number', clients: 'number', clientNetwork: 'text' },
 };
 
-/** A database with its copies. */
+/**
+ * The public JSON keys of an observed database with its replicas. These tables define what `--json` publishes of the
+ * internal model; see `keys.ts`.
+ */
 export const databaseKeys: Keys<DatabaseView, Json.Database> = {
   ...databaseInfoKeys,
   electionTimer: 'number',

@@ -1,17 +1,18 @@
 /**
- * A value without keys of its own. `flag` is true or missing, `value` has several types, and `any` is an object whose
- * keys are data.
+ * The type of a JSON value that has no keys of its own. `flag` is true or absent, `value` can have several types, and
+ * `any` is an object whose keys are data.
  */
 export type Leaf = 'text' | 'number' | 'boolean' | 'flag' | 'value' | 'any';
 
 /**
- * How a value of the model becomes public JSON: a leaf is copied, `[KEYS]` is a list, and an object has an entry for
- * each public key. What has no entry is not published. It does not compile if an entry is missing, or if the model no
- * longer has what the public type promises.
+ * A table that maps a value of the internal model to its public JSON, which is a stable interface. A leaf is copied,
+ * `[KEYS]` describes a list, and an object has an entry for each public key. Anything without an entry is not
+ * published. The table does not compile if an entry is missing, or if the model no longer provides what the public type
+ * promises.
  */
-export type Keys<Model, Json> = [Extract<Model, null>] extends [Json] ? Present<Model & {}, Json & {}> : never;
+export type Keys<Model, Json> = [Extract<Model, null>] extends [Json] ? NonNullKeys<Model & {}, Json & {}> : never;
 
-type Present<Model, Json> = [Json] extends [Plain]
+type NonNullKeys<Model, Json> = [Json] extends [Plain]
   ? [Model] extends [Json]
     ? LeafOf<Json>
     : never
@@ -23,17 +24,20 @@ type Present<Model, Json> = [Json] extends [Plain]
       ? [Required<Model>] extends [Json]
         ? 'any'
         : never
-      : { readonly [K in KeyOf<Json>]: Entry<Model, K, At<Json, K>> };
+      : { readonly [K in KeyOf<Json>]: Entry<Model, K, ValueAt<Json, K>> };
 
-/** A key that the model has under the same name, under another one, or not as it is published. */
+/**
+ * The entry for one public key. The model has the key under the same name, or under another name (`From`), or the value
+ * is computed (`Computed`).
+ */
 type Entry<Model, K extends PropertyKey, Json> =
   | (K extends KeyOf<Model>
-      ? Always<At<Model, K>, Json>
-      : { [Other in KeyOf<Model>]: From<Other, Always<At<Model, Other>, Json>> }[KeyOf<Model>])
+      ? RequiredKeys<ValueAt<Model, K>, Json>
+      : { [Other in KeyOf<Model>]: From<Other, RequiredKeys<ValueAt<Model, Other>, Json>> }[KeyOf<Model>])
   | ([Json] extends [Plain | null | undefined] ? Computed<Model, Json> : never);
 
-/** A key that cannot be missing in JSON cannot be missing in the model. */
-type Always<Model, Json> = [Extract<Model, undefined>] extends [Json] ? Keys<Model, Json> : never;
+/** Ensures that a key which is required in the JSON is also required in the model. */
+type RequiredKeys<Model, Json> = [Extract<Model, undefined>] extends [Json] ? Keys<Model, Json> : never;
 
 type Plain = string | number | boolean;
 type LeafOf<T> = [T] extends [true]
@@ -46,9 +50,9 @@ type LeafOf<T> = [T] extends [true]
         ? 'text'
         : 'value';
 
-/** The members of a union count as one object. */
+/** The keys of `T`. For a union, the keys of all its members. */
 type KeyOf<T> = T extends unknown ? keyof T : never;
-type At<T, K extends PropertyKey> = T extends unknown ? (K extends keyof T ? T[K] : undefined) : never;
+type ValueAt<T, K extends PropertyKey> = T extends unknown ? (K extends keyof T ? T[K] : undefined) : never;
 
 class From<Name, Inner> {
   constructor(
@@ -64,24 +68,27 @@ class Computed<Model, Json> {
   ) {}
 }
 
-/** The entry for a key that has another name in the model. */
+/** Creates the entry for a public key that has another name in the model. */
 export const from = <const Name extends string, const Inner>(name: Name, keys: Inner) => new From(name, keys);
 
-/** The entry for a plain value that the model does not have in this form, e.g. a word that it has renamed. */
+/**
+ * Creates the entry for a plain value that the model does not have in this form, e.g. a word that has been renamed in
+ * the model.
+ */
 export const computed = <Model, const Json>(leaf: Leaf, valueIn: (model: Model) => Json) => new Computed(leaf, valueIn);
 
-/** {@link Keys} without their types, for code that follows any of them. */
+/** {@link JsonKeys} without its type parameters, for code that walks any such table. */
 export type AnyKeys = Leaf | readonly [AnyKeys] | { readonly [key: string]: AnyEntry };
 type AnyEntry = AnyKeys | From<string, AnyKeys> | Computed<unknown, unknown>;
 
-/** Whether these are the keys of a list. */
+/** Whether this table describes a list. */
 export const isList = (keys: AnyKeys): keys is readonly [AnyKeys] => Array.isArray(keys);
 
-/** The keys of the value that an entry yields, wherever that comes from. */
+/** Returns the table for the value that an entry yields, whether that value is copied, renamed or computed. */
 export const keysOf = (entry: AnyEntry): AnyKeys =>
   entry instanceof From || entry instanceof Computed ? entry.keys : entry;
 
-/** Copies what the keys name, and nothing else. */
+/** Converts a value of the model to its public JSON, copying only the keys in the table. */
 export function publish<Model, Json>(keys: Keys<Model, Json>, value: Model): Json {
   return copy(keys as AnyKeys, value) as Json;
 }

@@ -11,7 +11,7 @@ import { warningKeys } from './advice.ts';
 import { databaseKeys, observedKeys } from './database.ts';
 import { from, type Keys } from './keys.ts';
 
-/** A view with its verdict. The words of `headline` can depend on the time. */
+/** A lab's view together with its verdict. The text of `headline` can depend on the current time. */
 export interface JudgedView extends LabView {
   readonly verdict: VerdictSummary;
   readonly headline: Pick<VerdictSummary, 'text' | 'detail' | 'mark'>;
@@ -28,7 +28,7 @@ const linkStateKeys: Keys<LinkState, Json.LinkState> = {
   until: 'number',
 };
 
-/** A fault of a link, with its network. */
+/** The public JSON keys of a link fault, with its network. */
 export const labLinkKeys: Keys<LabLink, Json.LabLink> = { ...linkStateKeys, network: 'text' };
 
 const factKeys: Keys<Fact, Json.Fact> = { label: 'text', value: 'text', explains: 'flag' };
@@ -70,7 +70,7 @@ const memberKeys: Keys<MemberView, Json.Member> = {
   ...observedKeys,
 };
 
-/** An object of a product. */
+/** The public JSON keys of an entity: an object of a product, such as an LXD instance. */
 export const entityKeys: Keys<EntityView, Json.Entity> = {
   kind: 'text',
   name: 'text',
@@ -102,7 +102,7 @@ const logicalKeys: Keys<LogicalView, Json.Logical> = {
   sb: observedKeys,
 };
 
-/** An action of a lab file. */
+/** The public JSON keys of an action in a lab file. */
 export const nextActionKeys: Keys<NextAction, Json.NextAction> = { do: 'text', on: 'text', with: 'any' };
 
 const labRequestKeys: Keys<LabRequest, Json.LabRequest> = {
@@ -117,7 +117,7 @@ const labRequestKeys: Keys<LabRequest, Json.LabRequest> = {
   then: [nextActionKeys],
 };
 
-/** What a lab can lose. */
+/** The public JSON keys of a verdict: how many nodes a lab can lose. */
 export const verdictKeys: Keys<VerdictSummary, Json.Verdict> = {
   text: 'text',
   detail: 'text',
@@ -127,7 +127,10 @@ export const verdictKeys: Keys<VerdictSummary, Json.Verdict> = {
   healthy: 'boolean',
 };
 
-/** What `inspect` and conditions have in common. They differ in the form of `entities`. */
+/**
+ * The public JSON keys of a lab that `quorate inspect` and conditions have in common. The two differ only in the form
+ * of `entities`. These tables define what is published of the internal model; see `keys.ts`.
+ */
 export const labKeys: Keys<Omit<JudgedView, 'entities'>, Omit<Json.Lab, 'entities'>> = {
   name: 'text',
   request: labRequestKeys,

@@ -1,15 +1,15 @@
 import { printable } from '../../../shared/text/printable.ts';
 
 /**
- * What a recipe's script has printed, as one line for a sentence of Quorate. It has no backticks, because the app makes
- * a button of a `quorate` command in them.
+ * Sanitises the output of a recipe's script for use inside one of Quorate's messages: one printable line of at most
+ * `maxChars` characters. Backticks are replaced, because the app turns a `quorate` command in backticks into a button.
  */
-export function foreignText(text: string, longest = 300): string {
+export function foreignText(text: string, maxChars = 300): string {
   const line = printable(
     text
-      .slice(0, 4 * longest)
+      .slice(0, 4 * maxChars)
       .replaceAll(/\s+/g, ' ')
       .trim(),
   ).replaceAll('`', "'");
-  return line.length > longest ? `${line.slice(0, longest - 1)}…` : line;
+  return line.length > maxChars ? `${line.slice(0, maxChars - 1)}…` : line;
 }

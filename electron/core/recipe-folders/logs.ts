@@ -3,8 +3,10 @@ import type { RecipeFile } from './format/recipe-file.ts';
 
 const levelWords = 'debug|info|notice|log|warn|warning|error|fatal|panic|critical';
 
-/** The usual ways to write a level: `"level":"warn"`, `level=warn`, `[warn]`, and a word in capitals. */
-const levels: LogFormat = {
+/**
+ * Recognises the common ways to write a log level: `"level":"warn"`, `level=warn`, `[warn]`, and a word in capitals.
+ */
+const levelFormat: LogFormat = {
   level: new RegExp(`(?:"level": ?"|\\blevel=|\\[|\\b(?=[A-Z]{3}))(${levelWords}|${levelWords.toUpperCase()})\\b`),
   levels: {
     debug: 'debug',
@@ -17,15 +19,19 @@ const levels: LogFormat = {
   },
 };
 
-/** The output of a service. `svlogd -ttt` of runit writes `2026-12-26T16:20:08.12345 ` before each line. */
+/**
+ * The log file with the output of a service. runit's `svlogd -ttt` writes a timestamp such as
+ * `2026-12-26T16:20:08.12345 ` before each line.
+ */
 export const serviceLog = (name: string): LogFile => ({
   name,
   path: `/var/log/services/${name}/current`,
-  format: { ...levels, time: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
+  format: { ...levelFormat, time: /^([\d-]{10}T[\d:]{8}\.\d{3})\d* / },
 });
 
 /**
- * The output of each service, then the recipe's other logs. Their lines have a time if they begin with one in ISO 8601.
+ * Lists the log files of a recipe folder: the output of each service, then the recipe's other logs. A line of those has
+ * a time if it begins with an ISO 8601 timestamp.
  */
 export function logsOf({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>): readonly LogFile[] {
   const time = /^\[?([\d-]{10}[T ][\d:]{8}(?:\.\d+)?)(?:,\d+)?(?:Z|\+00:?00| UTC)?\]? /;
@@ -35,7 +41,7 @@ export function logsOf({ services, logs }: Pick<RecipeFile, 'services' | 'logs'>
       name,
       path,
       ...(user === null ? {} : { owner: user }),
-      format: { ...levels, time },
+      format: { ...levelFormat, time },
     })),
   ];
 }

@@ -3,10 +3,10 @@ import type { Privilege } from '../../../shared/model/recipe.ts';
 import type { Need } from '../../engines/specs.ts';
 
 /**
- * What `engines/docker/needs.ts` grants for each need. An author only gives the reason, so a recipe cannot play down
- * what it gets.
+ * Quorate's own description of what `engines/docker/needs.ts` grants for each need (a privilege that a recipe requests
+ * for its nodes). The author supplies only the reason, so a recipe cannot understate what it gets.
  */
-const meanings: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
+const needDescriptions: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | 'level'>>> = {
   'low-ports': { level: 'usual', text: 'NET_BIND_SERVICE: listen on ports below 1024' },
   'all-files': { level: 'usual', text: 'CHOWN, DAC_OVERRIDE: use the files of all users in the node' },
   'file-modes': { level: 'usual', text: 'FOWNER: change the modes of all files in the node' },
@@ -28,21 +28,21 @@ const meanings: Readonly<Record<Need, Pick<ReviewedPrivilege, 'text' | 'level'>>
   },
 };
 
-/** All needs, the most harmless first. */
-export const needNames = Object.keys(meanings) as [Need, ...Need[]];
+/** The names of all needs, the most harmless first. */
+export const needNames = Object.keys(needDescriptions) as [Need, ...Need[]];
 
-/** The author's reason for each need. */
+/** The needs that a recipe declares, each with the author's reason. */
 export type Needs = Readonly<Partial<Record<Need, string>>>;
 
-/** The needs of a recipe in Quorate's words, the most harmless first. */
+/** Describes the needs of a recipe for its review, the most harmless first. */
 export function explainNeeds(needs: Needs): readonly ReviewedPrivilege[] {
   return needNames.flatMap((need) => {
     const reason = needs[need];
-    return reason === undefined ? [] : [{ need, reason, ...meanings[need] }];
+    return reason === undefined ? [] : [{ need, reason, ...needDescriptions[need] }];
   });
 }
 
-/** The same for `RecipeInfo.privileges`. */
+/** Describes the needs of a recipe in the form of `RecipeInfo.privileges`. */
 export function privilegesOf(needs: Needs): readonly Privilege[] {
   return explainNeeds(needs).map(({ text, reason, level }) => ({
     text: `${text}. The recipe's reason: ${reason.replace(/\.$/, '')}`,
@@ -50,5 +50,5 @@ export function privilegesOf(needs: Needs): readonly Privilege[] {
   }));
 }
 
-/** Whether a need weakens what separates a container from its host. */
-export const reachesHost = (need: Need): boolean => meanings[need].level === 'host';
+/** Whether a need weakens the isolation between a container and its host. */
+export const reachesHost = (need: Need): boolean => needDescriptions[need].level === 'host';

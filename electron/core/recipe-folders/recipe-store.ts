@@ -20,17 +20,21 @@ import { TestResults } from './storage/test-results.ts';
 import { reviewOf } from './storage/review.ts';
 import { Versions } from './storage/versions.ts';
 
+/** The built-in recipes and the paths that a `RecipeStore` works with. */
 export interface RecipeStoreParts {
   readonly builtIn: ReadonlyMap<string, Recipe>;
-  /** The folder with the shipped recipes; null for none. */
+  /** The folder that contains the recipe folders shipped with Quorate, or null for none. */
   readonly shipped: string | null;
-  /** Where approvals and copies are kept. */
+  /** The folder in which approvals and copies of recipe folders are stored. */
   readonly state: string;
-  /** The file with the results of trials. */
+  /** The path of the file with the results of trials. */
   readonly results: string;
 }
 
-/** All recipes: the built-in ones, and the folders that are shipped, added, named by their path, or carried by labs. */
+/**
+ * The catalogue of all recipes: the built-in ones, and the recipe folders that are shipped with Quorate, added by the
+ * user, named by their path, or embedded in the labels of a lab. It also reviews, approves and removes recipe folders.
+ */
 export class RecipeStore implements Catalogue {
   readonly #builtIn: ReadonlyMap<string, Recipe>;
   readonly #versions: Versions;
@@ -40,20 +44,20 @@ export class RecipeStore implements Catalogue {
 
   constructor({ builtIn, shipped, state, results }: RecipeStoreParts) {
     this.#builtIn = builtIn;
-    const kept = new ApprovalStore(state);
-    this.#tests = new TestResults(results, kept);
-    this.#versions = new Versions([...builtIn.keys()], shipped, kept, this.#tests);
+    const approvalStore = new ApprovalStore(state);
+    this.#tests = new TestResults(results, approvalStore);
+    this.#versions = new Versions([...builtIn.keys()], shipped, approvalStore, this.#tests);
     this.#approvals = new Approvals(this.#versions);
   }
 
   readonly folders: RecipeFolders = {
-    withHash: (...asked) => this.#versions.ofLab(...asked).recipe,
+    withHash: (...args) => this.#versions.ofLab(...args).recipe,
     inFolder: (path) => this.#versions.needInFolder(path).recipe,
-    refuseUnapproved: (...asked) => this.#approvals.refuseUnapproved(...asked),
+    refuseUnapproved: (...args) => this.#approvals.refuseUnapproved(...args),
   };
 
   readonly images: OtherImages = {
-    find: (name) => recipeImage(name, (...asked) => this.#approvals.filesToBuild(...asked)),
+    find: (name) => recipeImage(name, (...args) => this.#approvals.filesToBuild(...args)),
     wanted: () => {
       const { approvals } = this.#versions.kept.records();
       const newest = new Map(approvals.map(({ name, build }) => [name, imageName(name, build)]));
@@ -76,8 +80,8 @@ export class RecipeStore implements Catalogue {
   }
 
   /**
-   * Calls back when any process has added, removed, approved or tested a recipe.
-   * @returns a function that stops this
+   * Calls the listener when any process has added, removed, approved or tested a recipe.
+   * @returns a function that unsubscribes
    */
   onChange(listener: () => void): () => void {
     const stops = [this.#versions.kept.watch(listener), this.#tests.watch(listener)];
@@ -88,51 +92,55 @@ export class RecipeStore implements Catalogue {
     };
   }
 
-  /** Undefined for a built-in recipe. */
+  /** Describes the version and origin of a recipe folder. Returns undefined for a built-in recipe. */
   versionOf({ version }: Pick<Recipe, 'version'>): RecipeVersion | undefined {
-    return version === undefined ? undefined : this.#versions.describe(this.#need(version));
+    return version === undefined ? undefined : this.#versions.describe(this.#requireByHash(version));
   }
 
-  /** Null for a built-in recipe. */
+  /** Returns the parsed `recipe.yaml` of a recipe folder, or null for a built-in recipe. */
   fileOf({ version }: Pick<Recipe, 'version'>): RecipeFile | null {
-    return version === undefined ? null : this.#need(version).file;
+    return version === undefined ? null : this.#requireByHash(version).file;
   }
 
-  /** Says what has become of a lab's recipe since its deploy. Undefined if nothing has. */
+  /** Describes how a lab's recipe has changed since the lab was deployed. Returns undefined if it has not. */
   changeOf(recipe: Pick<Recipe, 'version'>): string | undefined {
     if (recipe.version === undefined) return undefined;
-    const version = this.#need(recipe.version);
+    const version = this.#requireByHash(recipe.version);
     const { name } = version.file;
     const { origin, folder } = this.#versions.describe(version);
-    const keeps = `This lab keeps version ${shortHash(version.hash)}.`;
-    const listed = this.#versions.named(name);
-    // A folder with the name of a shipped recipe is no version of that.
-    const isReplaced = listed !== undefined && listed !== version && !(folder && this.#versions.isShipped(listed));
-    if (isReplaced) return `New labs of ${name} get another version of the recipe. ${keeps}`;
-    if (folder === undefined) return origin === 'lab' ? `Its recipe is not on this machine. ${keeps}` : undefined;
-    const now = this.#versions.hashIn(folder);
-    if (now === null) return `The folder ${folder} is gone. ${keeps}`;
-    return now === version.hash ? undefined : `The recipe in ${folder} has changed. ${keeps}`;
+    const keepsVersionText = `This lab keeps version ${shortHash(version.hash)}.`;
+    const current = this.#versions.named(name);
+    // A folder that only shares its name with a shipped recipe is not a version of that recipe.
+    const isReplaced = current !== undefined && current !== version && !(folder && this.#versions.isShipped(current));
+    if (isReplaced) return `New labs of ${name} get another version of the recipe. ${keepsVersionText}`;
+    if (folder === undefined)
+      return origin === 'lab' ? `Its recipe is not on this machine. ${keepsVersionText}` : undefined;
+    const folderHash = this.#versions.hashIn(folder);
+    if (folderHash === null) return `The folder ${folder} is gone. ${keepsVersionText}`;
+    return folderHash === version.hash ? undefined : `The recipe in ${folder} has changed. ${keepsVersionText}`;
   }
 
-  /** Runs nothing. @throws LabError 'input/*' if there is no such recipe, or it is built in */
+  /**
+   * Reads and validates a recipe folder for the user's review, without running any of its code.
+   * @throws LabError 'input/*' if there is no such recipe, or it is built in
+   */
   look(source: RecipeSource): LookedAtRecipe {
     const { version, problems, warnings } = this.#read(source);
     return { review: version && reviewOf(version, this.#versions, this.#approvals), problems, warnings };
   }
 
-  /** @throws LabError 'input/*' */
-  async approve({ hash, ...how }: RecipeApproval): Promise<RecipeReview> {
-    const version = this.#need(hash);
-    await this.#approvals.approve(version, how);
-    this.#changed();
+  /** Records the user's approval of a version, and returns its updated review. @throws LabError 'input/*' */
+  async approve({ hash, ...options }: RecipeApproval): Promise<RecipeReview> {
+    const version = this.#requireByHash(hash);
+    await this.#approvals.approve(version, options);
+    this.#notifyListeners();
     return reviewOf(version, this.#versions, this.#approvals);
   }
 
-  /** @throws LabError 'input/*' */
+  /** Removes a recipe that the user has added. @throws LabError 'input/*' */
   async remove(name: string): Promise<void> {
     await this.#approvals.remove(name);
-    this.#changed();
+    this.#notifyListeners();
   }
 
   async keepTest(hash: string, result: RecipeTestResult): Promise<void> {
@@ -142,18 +150,18 @@ export class RecipeStore implements Catalogue {
   #read(source: RecipeSource): Compiled {
     if ('path' in source) return this.#versions.inFolder(source.path);
     if ('files' in source) return this.#versions.uploaded(source.files);
-    const version = 'hash' in source ? this.#need(source.hash) : this.#needNamed(source.name);
+    const version = 'hash' in source ? this.#requireByHash(source.hash) : this.#requireByName(source.name);
     return { version, problems: [], warnings: [] };
   }
 
-  #need(hash: string): Version {
+  #requireByHash(hash: string): Version {
     const version = this.#versions.byHash(hash);
     if (version !== undefined) return version;
     const fix = 'Open its folder again.';
     throw new LabError('input/unknown', `There is no recipe with the hash ${shortHash(hash)}.`, { field: 'hash', fix });
   }
 
-  #needNamed(name: string): Version {
+  #requireByName(name: string): Version {
     const version = this.#versions.named(name);
     if (version !== undefined) return version;
     const why = this.#builtIn.has(name) ? `${name} is built in, and has no folder.` : `There is no recipe "${name}".`;
@@ -161,8 +169,8 @@ export class RecipeStore implements Catalogue {
     throw new LabError('input/unknown', why, { field: 'recipe', fix });
   }
 
-  /** The watch of the file also tells it, but not on every file system. */
-  #changed(): void {
+  /** Notifies the listeners directly. The file watcher does so too, but does not work on every file system. */
+  #notifyListeners(): void {
     for (const listener of this.#listeners) listener();
   }
 }

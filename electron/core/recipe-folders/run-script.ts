@@ -5,28 +5,33 @@ import type { NetworkRole } from '../recipes/recipe.ts';
 import type { NodeCommand } from '../steps/step.ts';
 import type { Script } from './format/recipe-file.ts';
 
-/** The only network of a lab. */
+/** The only network of a lab that is deployed from a recipe folder. */
 export const network: NetworkRole = { role: 'mgmt', title: 'Management', internal: true };
 
+/** Returns a node's IP address in the lab's network. */
 export const addressOf = (node: string, subnets: Subnets): string => placeOf(node, subnets).address[network.role] ?? '';
 
 /**
- * The words that run a script in a node. Steps use the node's `run-script` instead, which does the same.
- * @param timeout milliseconds. The caller has this limit, too, but root in a node may not be able to end the processes
- *   of another user
+ * Builds the argv that runs a recipe's Bash script in a node, optionally as another user. Steps use the node's
+ * `run-script` program instead, which does the same.
+ * @param timeoutMs the caller enforces this timeout too, but root in a node may be unable to kill the processes of
+ *   another user, so that user's `timeout` command does it
  */
-export function scriptWords(script: Script, user: string | null, timeout: number): readonly string[] {
-  const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeout / 1000 + 0.5)];
+export function scriptWords(script: Script, user: string | null, timeoutMs: number): readonly string[] {
+  const asUser = user === null ? [] : ['as-user', user, 'timeout', '-s', 'KILL', String(timeoutMs / 1000 + 0.5)];
   return [...asUser, 'bash', '-eu', '-o', 'pipefail', '-c', script];
 }
 
-/** A script as a command of a plan. */
+/** Builds the plan command that runs a recipe's script in a node, as `user`, or as root if that is null. */
 export const scriptOn = (node: string, script: Script, user: string | null): NodeCommand => ({
   ...on(node, 'run-script', ...(user === null ? [] : ['--user', user])),
   stdin: [script],
 });
 
-/** The variables that name all members. @param members with their addresses */
+/**
+ * Builds the script variables `addresses` and `members`, which list all members.
+ * @param members the node names, each with its address
+ */
 export function memberValues(members: readonly (readonly [node: string, address: string])[]): Record<string, string> {
   return {
     addresses: members.map(([, address]) => address).join(' '),
@@ -34,9 +39,12 @@ export function memberValues(members: readonly (readonly [node: string, address:
   };
 }
 
-/** The same for nodes by their names. */
+/** Like {@link buildMemberVariables}, for nodes that are given by name only. */
 export const valuesOfNodes = (nodes: readonly string[], subnets: Subnets): Record<string, string> =>
   memberValues(nodes.map((node) => [node, addressOf(node, subnets)]));
 
-/** Whether a script may use a variable. Its name is letters and digits. */
+/**
+ * Whether a script contains a variable's name as a whole word, and so may use it. `name` must consist of letters and
+ * digits.
+ */
 export const mentions = (script: Script, name: string): boolean => new RegExp(`\\b${name}\\b`).test(script);

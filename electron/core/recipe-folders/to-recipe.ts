@@ -22,13 +22,19 @@ import { recoveryOf } from './plans/recover.ts';
 import { versionsOf } from './plans/upgrade.ts';
 import { previousImage } from './storage/recipe-images.ts';
 
-/** Makes an ordinary recipe of a checked file. Nothing runs or is read for that. @param image see `Recipe.image` */
+/**
+ * Converts the validated `recipe.yaml` of a recipe folder into an ordinary `Recipe`, the same interface that built-in
+ * recipes implement. It runs no script and reads no file.
+ * @param image see `Recipe.image`
+ */
 export function toRecipe(file: RecipeFile, { image }: { readonly image: string }): Recipe {
   const canResize = file.join.length > 0;
   const canary = canaryOf(file);
   const { upgrade, recoverQuorum, data } = file;
-  const parts = file.databases.flatMap(({ data: own, writtenBy }): readonly DiskPart[] =>
-    own === null ? [] : [{ folders: [own.path], user: own.user, ...(writtenBy !== null && { writtenBy }) }],
+  const diskParts = file.databases.flatMap(({ data: dataFolder, writtenBy }): readonly DiskPart[] =>
+    dataFolder === null
+      ? []
+      : [{ folders: [dataFolder.path], user: dataFolder.user, ...(writtenBy !== null && { writtenBy }) }],
   );
   return defineRecipe({
     info: {
@@ -56,12 +62,12 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
     actions: [...actionsOf(file), ...(recoverQuorum === null ? [] : [recoveryOf(file, recoverQuorum)])],
     ...(upgrade && { versions: versionsOf(file, upgrade, previousImage(image)) }),
     ...(data && { data: dataOf(file, data) }),
-    ...(parts.length > 0 && { disk: { parts } }),
+    ...(diskParts.length > 0 && { disk: { parts: diskParts } }),
     ...(canary === null ? {} : { canary }),
     copies: (lab) => new FolderCopies(file, lab),
     observe: observeStatus(file),
     logs: logsOf(file),
-    ports: () => portsOf(file),
+    ports: () => listKnownPorts(file),
     programs: new RegExp(`^(?:${[...file.programs, 'node-status', 'ask-http'].join('|').replaceAll('.', '\\.')})$`),
     waitUntilIdle: untilEnded('run-script', 180),
     respondsUnformed: true,
@@ -69,16 +75,19 @@ export function toRecipe(file: RecipeFile, { image }: { readonly image: string }
   });
 }
 
-/** The names that the recipe gives come first. */
-function portsOf({ ports, databases }: RecipeFile): readonly KnownPort[] {
-  const ofDatabases = databases.flatMap(({ short, ports: own }) => {
-    if (own === null) return [];
-    if (own.clients === null || own.clients === own.peers) return [{ port: own.peers, name: short }];
+/** Lists the ports that the recipe names, followed by those ports of its databases that it does not name. */
+function listKnownPorts({ ports, databases }: RecipeFile): readonly KnownPort[] {
+  const fromDatabases = databases.flatMap(({ short, ports: databasePorts }) => {
+    if (databasePorts === null) return [];
+    if (databasePorts.clients === null || databasePorts.clients === databasePorts.peers)
+      return [{ port: databasePorts.peers, name: short }];
     return [
-      { port: own.peers, name: `${short} peers` },
-      { port: own.clients, name: `${short} clients` },
+      { port: databasePorts.peers, name: `${short} peers` },
+      { port: databasePorts.clients, name: `${short} clients` },
     ];
   });
-  const unnamed = ofDatabases.filter(({ port }) => !ports.some((one) => one.port === port && one.transport === 'TCP'));
+  const unnamed = fromDatabases.filter(
+    ({ port }) => !ports.some((one) => one.port === port && one.transport === 'TCP'),
+  );
   return [...ports, ...unnamed.map((one): KnownPort => ({ ...one, transport: 'TCP' }))];
 }

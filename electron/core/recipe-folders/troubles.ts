@@ -2,32 +2,41 @@ import { fillSmallDisk, freeSmallDisk, nodeTroubles, serviceTroubles } from '../
 import { cannotStage, type Trouble } from '../recipes/troubles/trouble.ts';
 import { mainDatabase, type FileDatabase, type RecipeFile } from './format/recipe-file.ts';
 
-/** The troubles that follow from a recipe, and then its own. One of its own replaces the one with the same name. */
+/**
+ * Lists the troubles (scripted faults with an expected diagnosis) of a recipe folder: the generic ones derived from its
+ * services, data and membership, followed by those that it declares. A declared trouble replaces a generic one of the
+ * same name.
+ */
 export function troublesOf(file: RecipeFile): readonly Trouble[] {
   const main = mainDatabase(file);
   const services = [...new Set(file.databases.flatMap(({ service }) => service ?? []))];
-  const common = [
+  const generic = [
     ...nodeTroubles(main.leaderless ? null : main.words),
-    ...services.flatMap(ofService),
-    ...ofData(main),
-    ...ofMembers(file, main),
+    ...services.flatMap(buildServiceTroubles),
+    ...buildDataTroubles(main),
+    ...buildMembershipTroubles(file, main),
   ];
-  // The client needs a node that is left.
-  const possible = file.nodes.default === 1 ? [] : common;
+  // A single-node lab gets no generic troubles, because the test client needs a surviving node.
+  const applicable = file.nodes.default === 1 ? [] : generic;
   return [
-    ...possible.filter(({ name }) => file.troubles.every((own) => own.name !== name)),
-    ...asChallenges(file.troubles),
+    ...applicable.filter(({ name }) => file.troubles.every((declared) => declared.name !== name)),
+    ...markAsChallenges(file.troubles),
   ];
 }
 
-/** A recipe that chooses none offers all. Whether a restart repairs them is unknown, so they are easy. */
-function asChallenges(own: readonly Trouble[]): readonly Trouble[] {
-  if (own.some(({ challenge }) => challenge !== undefined)) return own;
-  // The repair of one that loses writes would need `force`.
-  return own.map((one) => (one.says === null || one.loses === true ? one : { ...one, challenge: { level: 'easy' } }));
+/**
+ * If the recipe marks none of its troubles as a challenge, marks all suitable ones. They are rated easy, because it is
+ * unknown whether a mere restart repairs them.
+ */
+function markAsChallenges(declared: readonly Trouble[]): readonly Trouble[] {
+  if (declared.some(({ challenge }) => challenge !== undefined)) return declared;
+  // Skip a trouble that causes no warning, and one that loses writes, whose repair would need `force`.
+  return declared.map((one) =>
+    one.says === null || one.loses === true ? one : { ...one, challenge: { level: 'easy' } },
+  );
 }
 
-function ofService(name: string): readonly Trouble[] {
+function buildServiceTroubles(name: string): readonly Trouble[] {
   const script = `/etc/service/${name}/script`;
   const crashes: Trouble = {
     name: `${name}-crashes`,
@@ -42,11 +51,11 @@ function ofService(name: string): readonly Trouble[] {
     leavesNoTrace: true,
   };
   const service = { name, stop: `systemctl stop ${name}`, freeze: `systemctl kill --signal=STOP ${name}` };
-  // A service may only have started the server.
+  // The server may be unharmed by these faults, since the service may merely have launched it.
   return [...serviceTroubles(service), crashes].map((trouble) => ({ ...trouble, mayHeal: true }));
 }
 
-function ofData({ data, service }: FileDatabase): readonly Trouble[] {
+function buildDataTroubles({ data, service }: FileDatabase): readonly Trouble[] {
   if (data === null || service === null) return [];
   const whileStopped = (run: string, user: string | null) =>
     [
@@ -54,7 +63,7 @@ function ofData({ data, service }: FileDatabase): readonly Trouble[] {
       { on: 'follower', run, user },
       { on: 'follower', run: `systemctl start ${service}` },
     ] as const;
-  const move = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStage}
+  const moveToSmallDisk = `[ "$(du -sm ${data.path} | cut -f1)" -lt 50 ] || exit ${cannotStage}
 mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
   const says = { about: 'follower' } as const;
   return [
@@ -68,7 +77,7 @@ mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
     {
       name: 'disk-full',
       title: 'The disk of a node is full',
-      stage: [...whileStopped(move, data.user), { on: 'follower', run: fillSmallDisk }],
+      stage: [...whileStopped(moveToSmallDisk, data.user), { on: 'follower', run: fillSmallDisk }],
       says,
       mayHeal: true,
       mend: [{ on: 'follower', run: freeSmallDisk }],
@@ -76,7 +85,7 @@ mv ${data.path} /dev/shm/data && ln -s /dev/shm/data ${data.path}`;
   ];
 }
 
-function ofMembers({ leave, nodes }: RecipeFile, { ports }: FileDatabase): readonly Trouble[] {
+function buildMembershipTroubles({ leave, nodes }: RecipeFile, { ports }: FileDatabase): readonly Trouble[] {
   const removed: Trouble = {
     name: 'removed-by-hand',
     title: 'A member was removed by hand',

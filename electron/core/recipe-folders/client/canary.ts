@@ -10,7 +10,10 @@ import { heirsIn, mainIn } from '../plans/members.ts';
 import { scriptOn } from '../run-script.ts';
 import { scriptClient } from './script-client.ts';
 
-/** What drills, proofs and experiments need. Null if the recipe has no canary. */
+/**
+ * Builds, from a recipe folder's `canary` scripts, the test client and fault commands that drills, proofs and
+ * experiments need. Returns null if the recipe has no canary.
+ */
 export function canaryOf(file: RecipeFile): ClientSpec | null {
   const { canary } = file;
   if (canary === null) return null;
@@ -20,7 +23,7 @@ export function canaryOf(file: RecipeFile): ClientSpec | null {
     database: database.id,
     client: (from) => scriptClient(canary, from),
     killServer: (node) => killCommand(database, node),
-    ...(promote === undefined ? {} : byHand(file, promote)),
+    ...(promote === undefined ? {} : buildManualFailover(file, promote)),
   };
 }
 
@@ -29,11 +32,17 @@ function killCommand({ kill, user, service }: FileDatabase, node: string): NodeC
   return scriptOn(node, kill, user);
 }
 
-/** Where a person promotes, drills and experiments use the recipe's actions for it. */
-function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
+/**
+ * For a database with manual failover: lets drills and experiments promote a standby and rejoin the old primary through
+ * the recipe's own actions.
+ */
+function buildManualFailover(
+  file: RecipeFile,
+  promote: FileAction,
+): Pick<ClientSpec, 'heir' | 'promote' | 'rejoin' | 'byHand'> {
   const follow = file.actions.find(({ repairs }) => repairs === 'old primary');
   const holdWrites = holdOf(file);
-  const commandsOf = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
+  const listActionCommands = (action: FileAction, drill: DrillRequest, node: string, leader: string) => {
     const settings = {
       force: false,
       ...Object.fromEntries(action.settings.map(({ key, default: value }) => [key, value])),
@@ -41,19 +50,22 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' 
     return actionSteps(file, action, { ...drill, node, settings }, { leader }).flatMap(({ chains }) => chains.flat());
   };
   const drills: Pick<ClientSpec, 'heir' | 'promote' | 'rejoin'> = {
-    heir: (drill) => heirOf(file, drill),
+    heir: (drill) => findPromotionCandidate(file, drill),
     promote: (drill) => {
-      const heir = heirOf(file, drill);
-      // The view is from before the fault.
-      return heir === null
+      const candidate = findPromotionCandidate(file, drill);
+      // The view is from before the fault, so drop the commands that would run on the broken node.
+      return candidate === null
         ? []
-        : commandsOf(promote, drill, heir, drill.target).filter(({ node }) => node !== drill.target);
+        : listActionCommands(promote, drill, candidate, drill.target).filter(({ node }) => node !== drill.target);
     },
-    rejoin: (drill, typed) => {
-      const heir = heirOf(file, drill);
-      return follow === undefined || heir === null || typed.length === 0
+    rejoin: (drill, promoteCommands) => {
+      const candidate = findPromotionCandidate(file, drill);
+      return follow === undefined || candidate === null || promoteCommands.length === 0
         ? []
-        : [...commandsOf(follow, drill, drill.target, heir), ...(holdWrites?.(drill.target).release ?? [])];
+        : [
+            ...listActionCommands(follow, drill, drill.target, candidate),
+            ...(holdWrites?.(drill.target).release ?? []),
+          ];
     },
   };
   if (follow === undefined) return drills;
@@ -70,8 +82,11 @@ function byHand(file: RecipeFile, promote: FileAction): Pick<ClientSpec, 'heir' 
   };
 }
 
-/** The follower with the newest copy. Null if the broken node is not the primary, or comes back by itself. */
-function heirOf(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
+/**
+ * Returns the follower with the newest data, as the candidate for promotion. Returns null if the broken node is not the
+ * primary, or comes back by itself.
+ */
+function findPromotionCandidate(file: RecipeFile, { view, target, fault }: DrillRequest): string | null {
   const database = mainIn(file, view);
   if (database === undefined || fault === 'process' || tallyOf(database).leader !== target) return null;
   return heirsIn(database)[0] ?? null;

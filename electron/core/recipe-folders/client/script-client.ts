@@ -16,129 +16,137 @@ import { addressOf, scriptWords, valuesOfNodes } from '../run-script.ts';
 import { causeLine } from '../../../../shared/text/cause-line.ts';
 
 /**
- * Numbers from this one on stand for the mark of a series. A mark is written more than once, and each time with another
- * number, so that a table can have a unique key. They all fit into 31 bits.
+ * Sequence numbers from this value on denote the marker row of a series, not a write. The marker is written more than
+ * once, each time with a random number, so that a table can have a unique key. All these numbers fit into 31 bits.
  */
-const firstMark = 1_000_000_000;
+const firstMarkerNumber = 1_000_000_000;
 
-/** How many times as long as usual the other scripts may take, and a write of a slow client. */
-const slower = 4;
+/** The factor by which the other scripts, and the writes of a slow client, may exceed the usual timeout. */
+const slowdownFactor = 4;
 
 /**
- * The time limits of one client, in ms. A client that starts slowly, or a busy machine, must not look like a cluster
- * that does not respond.
+ * The adaptive timeouts of one client. A client that starts slowly, or a busy machine, must not be mistaken for an
+ * unresponsive cluster.
  */
-class Limits {
-  readonly #took: number[] = [];
+class AdaptiveTimeouts {
+  readonly #durationsMs: number[] = [];
 
-  constructor(private readonly usual: number) {}
+  constructor(private readonly usualMs: number) {}
 
-  get longest(): number {
-    return slower * this.usual;
+  get maxMs(): number {
+    return slowdownFactor * this.usualMs;
   }
 
-  /** Several times as long as its median write of late. */
-  get write(): number {
-    const median = this.#took.toSorted((a, b) => a - b)[this.#took.length >> 1] ?? Infinity;
-    const fitting = Math.ceil((slower * median) / 1000) * 1000;
-    return Math.min(this.longest, Math.max(this.usual, fitting));
+  /**
+   * The timeout of a write: a multiple of the median duration of the last ten writes, between the usual and the maximum
+   * timeout.
+   */
+  get writeMs(): number {
+    const medianMs = this.#durationsMs.toSorted((a, b) => a - b)[this.#durationsMs.length >> 1] ?? Infinity;
+    const adaptedMs = Math.ceil((slowdownFactor * medianMs) / 1000) * 1000;
+    return Math.min(this.maxMs, Math.max(this.usualMs, adaptedMs));
   }
 
-  /** Measures a write. */
+  /** Awaits a write, and records its duration. */
   async time(write: Promise<unknown>): Promise<void> {
     const startedAt = Date.now();
     await write;
-    if (this.#took.push(Date.now() - startedAt) > 10) this.#took.shift();
+    if (this.#durationsMs.push(Date.now() - startedAt) > 10) this.#durationsMs.shift();
   }
 }
 
 /**
- * A test client that runs the scripts of a recipe's canary. It keeps no connection: each write is a process on the
- * client's node, which finds the server itself. The servers of all nodes are only read, each on its own node.
+ * Creates a test client that runs the scripts of a recipe's canary. It holds no connection: each write is a process on
+ * the client's node, which finds the server by itself. The replicas are only read, each by a script on its own node.
  */
 export function scriptClient(canary: FileCanary, from: ClientNode): TestClient {
   const entry: Remote = { address: `the recipe's client on ${from.node}`, node: null };
-  const copies = from.nodes.map((node): Remote => ({ address: addressOf(node, from.subnets), node }));
-  const limits = new Limits(timeoutsOf(from).request);
+  const replicas = from.nodes.map((node): Remote => ({ address: addressOf(node, from.subnets), node }));
+  const timeouts = new AdaptiveTimeouts(timeoutsOf(from).request);
   return {
-    remotes: [entry, ...copies],
+    remotes: [entry, ...replicas],
     local: entry,
     isCostly: true,
     connect: ({ node }, events) => {
       queueMicrotask(() => events.serves(node === null ? 'forwarder' : 'copy'));
-      return connectionOn(node ?? from.node, canary, from, limits);
+      return createConnection(node ?? from.node, canary, from, timeouts);
     },
   };
 }
 
-function connectionOn(node: string, canary: FileCanary, from: ClientNode, limits: Limits): Connection {
-  const run = async (script: Script, values: Record<string, string>, timeout: number): Promise<ExecResult> => {
+function createConnection(node: string, canary: FileCanary, from: ClientNode, timeouts: AdaptiveTimeouts): Connection {
+  const run = async (script: Script, values: Record<string, string>, timeoutMs: number): Promise<ExecResult> => {
     const environment = { ...valuesOfNodes(from.nodes, from.subnets), ...values };
-    // Emulated machines get more time than this.
-    const words = scriptWords(script, canary.user, timeout * (hasMachines(from.request) ? 10 : 1));
-    const result = await from.exec(node, words, { timeout, environment }).catch((error: unknown) => {
+    // The caller's timeout is extended for emulated virtual machines, so extend the one inside the node as well.
+    const argv = scriptWords(script, canary.user, timeoutMs * (hasMachines(from.request) ? 10 : 1));
+    const result = await from.exec(node, argv, { timeout: timeoutMs, environment }).catch((error: unknown) => {
       if (!(error instanceof LabError)) throw error;
       throw new LabError(error.code === 'node/not-running' ? 'source/unreadable' : 'source/silent', error.message, {
         cause: error,
       });
     });
-    if (result.timedOut) throw new LabError('source/silent', `No response within ${timeout / 1000} s.`);
+    if (result.timedOut) throw new LabError('source/silent', `No response within ${timeoutMs / 1000} s.`);
     return result;
   };
-  const succeed = async (script: Script, values: Record<string, string>, timeout = limits.longest) => {
-    const result = await run(script, values, timeout);
-    if (result.exitCode !== 0) throw failureOf(result, canary.refused);
+  const runOrThrow = async (script: Script, values: Record<string, string>, timeoutMs = timeouts.maxMs) => {
+    const result = await run(script, values, timeoutMs);
+    if (result.exitCode !== 0) throw toClientError(result, canary.refused);
     return result.stdout;
   };
   return {
     mark: async (drill) => {
-      if (canary.prepare !== null) await succeed(canary.prepare, {});
-      await limits.time(succeed(canary.write, { drill, n: String(randomInt(firstMark, 2 * firstMark)) }));
+      if (canary.prepare !== null) await runOrThrow(canary.prepare, {});
+      await timeouts.time(
+        runOrThrow(canary.write, { drill, n: String(randomInt(firstMarkerNumber, 2 * firstMarkerNumber)) }),
+      );
     },
     write: async (drill, n) => {
-      await limits.time(succeed(canary.write, { drill, n: String(n) }, limits.write));
+      await timeouts.time(runOrThrow(canary.write, { drill, n: String(n) }, timeouts.writeMs));
       return true;
     },
     read: async (drill, n) => {
-      const result = await run(canary.has, { drill, n: String(n) }, limits.write);
-      // `grep` says no without a word. A client that cannot connect has something to say.
-      if (result.exitCode !== 0 && result.stderr.trim() !== '') throw failureOf(result, []);
+      const result = await run(canary.has, { drill, n: String(n) }, timeouts.writeMs);
+      // A failure with empty stderr means "not found", as with `grep`. A client that cannot connect prints an error.
+      if (result.exitCode !== 0 && result.stderr.trim() !== '') throw toClientError(result, []);
       return result.exitCode === 0;
     },
-    list: async () => readList(await succeed(canary.list, {})),
-    cleanUp: async (all) => {
-      for (const drill of all) await succeed(canary.remove, { drill });
+    list: async () => readList(await runOrThrow(canary.list, {})),
+    cleanUp: async (allSeries) => {
+      for (const drill of allSeries) await runOrThrow(canary.remove, { drill });
     },
     close: () => {},
   };
 }
 
-/** A client that fails may have reached the server before. Only the recipe knows the words that prove a refusal. */
-function failureOf({ exitCode, stdout, stderr }: ExecResult, refusals: readonly string[]): LabError {
+/**
+ * Converts a failed script to an error. The write may still have reached the server, so its outcome is unknown
+ * ('source/silent'), unless the output contains one of the texts that the recipe lists as a definite refusal.
+ */
+function toClientError({ exitCode, stdout, stderr }: ExecResult, refusals: readonly string[]): LabError {
   const refusal = `${stdout}\n${stderr}`.split('\n').findLast((line) => refusals.some((text) => line.includes(text)));
-  const said = foreignText(refusal ?? (causeLine(stderr) || causeLine(stdout)));
-  const message = said || `The client ended with exit code ${exitCode}.`;
+  const reported = foreignText(refusal ?? (causeLine(stderr) || causeLine(stdout)));
+  const message = reported || `The client ended with exit code ${exitCode}.`;
   return new LabError(refusal === undefined ? 'source/silent' : 'source/unreadable', message);
 }
 
 /**
- * Parses what the canary's `list` has printed, e.g. `3fa2b1c09d4e.1/17`. Other lines are the user's own rows with the
- * same prefix.
- * @throws LabError 'source/unreadable' if one of them has the name of a series: a write that is overlooked would count
- *   as lost
+ * Parses the output of the canary's `list` script, with lines such as `3fa2b1c09d4e.1/17`, into the sequence numbers of
+ * each series. Other lines are taken to be the user's own rows with the same prefix.
+ * @throws LabError 'source/unreadable' if such a line contains the name of a series, because an overlooked write would
+ *   count as lost
  */
 export function readList(output: string): ReadonlyMap<string, ReadonlySet<number>> {
-  const found = new Map<string, Set<number>>();
+  const numbersBySeries = new Map<string, Set<number>>();
   for (const line of output.split('\n').map((one) => one.trim())) {
     const [, drill, n] = /^([a-z0-9.]+)[\s/:|]+(\d+)$/.exec(line) ?? [];
     if (drill !== undefined) {
-      const numbers = found.get(drill) ?? new Set();
-      found.set(drill, Number(n) >= firstMark ? numbers : numbers.add(Number(n)));
+      const numbers = numbersBySeries.get(drill) ?? new Set();
+      numbersBySeries.set(drill, Number(n) >= firstMarkerNumber ? numbers : numbers.add(Number(n)));
     } else if (line.split(/[^0-9a-f]+/).some(isOwnSeries))
       throw new LabError(
         'source/unreadable',
         `The canary's list printed "${foreignText(line, 80)}" instead of a drill and a number.`,
       );
   }
-  return found;
+  return numbersBySeries;
 }

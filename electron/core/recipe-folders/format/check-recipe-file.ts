@@ -10,66 +10,66 @@ import { codeOf, firstHidden } from '../../../lib/files/shape/values.ts';
 import { connectVariables, variablesOf } from './variables.ts';
 
 /**
- * {@link readRecipeFile} for a file that an author has just written: it also parses the scripts, and warns. It runs
- * nothing.
+ * Validates a `recipe.yaml` for its author. In addition to what {@link readRecipeFile} checks, it parses the scripts
+ * and warns about likely errors. It runs none of them.
  */
 export function checkRecipeFile(text: string, options: Pick<ReadOptions, 'reserved'> = {}): ReadRecipe {
-  return readRecipeFile(text, { ...options, check });
+  return readRecipeFile(text, { ...options, check: checkForAuthor });
 }
 
-function check(recipe: RecipeFile, found: Findings): void {
+function checkForAuthor(recipe: RecipeFile, findings: Findings): void {
   const scripts = scriptsOf(recipe);
-  // Aliases can repeat a long script many times.
-  const known = new Map<string, Outline>();
+  // Cache the outlines, because YAML aliases can repeat a long script many times.
+  const outlineCache = new Map<string, Outline>();
   const outlines = scripts.map((script) => {
-    const outline = known.get(script.text) ?? parsed(script.text);
-    known.set(script.text, outline);
-    return checkScript(script, outline, recipe, found);
+    const outline = outlineCache.get(script.text) ?? parseScript(script.text);
+    outlineCache.set(script.text, outline);
+    return checkScript(script, outline, recipe, findings);
   });
-  if (outlines.every((outline) => outline !== null)) warnOfUnusedServices(outlines, recipe, found);
-  warnOfConnect(recipe, found);
-  warnOfCauses(recipe, found);
+  if (outlines.every((outline) => outline !== null)) warnAboutUnusedServices(outlines, recipe, findings);
+  warnAboutConnectVariables(recipe, findings);
+  warnAboutCausePatterns(recipe, findings);
 }
 
-function warnOfCauses({ causes }: RecipeFile, found: Findings): void {
+function warnAboutCausePatterns({ causes }: RecipeFile, findings: Findings): void {
   for (const [index, { pattern, command }] of causes.entries()) {
     const at = (key: string) => ['causes', index, key];
     if (pattern.some((one) => /^[*\s]*$/.test(one)))
-      found.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
+      findings.warn(at('pattern'), ['This pattern matches every line.', 'Use words of the error.']);
     else if (pattern.some((one) => /^\^|\.\*|\\[dsw]|\$$/.test(one)))
-      found.warn(at('pattern'), [
+      findings.warn(at('pattern'), [
         'A pattern is no regular expression.',
         'Only `*` is special: it stands for any characters.',
       ]);
-    if (command !== null && parsed(command).errors.length > 0)
-      found.warn(at('command'), ['Bash cannot read this command.', 'Check its quotes and brackets.']);
+    if (command !== null && parseScript(command).errors.length > 0)
+      findings.warn(at('command'), ['Bash cannot read this command.', 'Check its quotes and brackets.']);
   }
 }
 
-/** Null if the script cannot be parsed. */
-function checkScript(script: RecipeScript, outline: Outline, recipe: RecipeFile, found: Findings): Outline | null {
+/** Checks one script. Returns its outline, or null if it could not be read or parsed. */
+function checkScript(script: RecipeScript, outline: Outline, recipe: RecipeFile, findings: Findings): Outline | null {
   const { path } = script;
-  if (!found.wasRead(path)) return null;
-  checkSpelling(script, recipe, found);
+  if (!findings.wasRead(path)) return null;
+  checkYamlPitfalls(script, recipe, findings);
   const [error] = outline.errors.toSorted((a, b) => a.at - b.at);
   if (error !== undefined) {
-    const isCut = found.leafAt(path)?.scalar?.type === 'PLAIN';
-    const fix = isCut
+    const mayBeTruncated = findings.leafAt(path)?.scalar?.type === 'PLAIN';
+    const fix = mayBeTruncated
       ? 'Without quotes, YAML ends a value at ` #`, and between braces at a comma. Write `|` after the colon, and the script below it.'
       : 'Check its quotes and brackets, and that each `if`, loop and here-document is closed.';
-    found.refuse(
+    findings.refuse(
       path,
       [`Bash cannot read this script: ${error.text.replaceAll(/[^ -~]/g, '?').slice(0, 100)}.`, fix],
       error.at,
     );
     return null;
   }
-  checkVariables(script, outline, recipe, found);
-  checkCommands(script, outline, recipe, found);
+  checkVariables(script, outline, recipe, findings);
+  checkCommands(script, outline, recipe, findings);
   return outline;
 }
 
-function parsed(text: string): Outline {
+function parseScript(text: string): Outline {
   try {
     return outlineOf(text);
   } catch (error) {
@@ -78,13 +78,16 @@ function parsed(text: string): Outline {
   }
 }
 
-/** Finds where YAML or an editor has made another script of it than its author sees. */
-function checkSpelling(script: RecipeScript, recipe: RecipeFile, found: Findings): void {
+/**
+ * Finds places where YAML or an editor makes the script differ from what its author sees: invisible characters, a
+ * dropped `!`, folded lines, and `{{name}}` placeholders, which are not substituted.
+ */
+function checkYamlPitfalls(script: RecipeScript, recipe: RecipeFile, findings: Findings): void {
   const { path, text } = script;
   const asBlock = 'Write `|` after the colon, and the script in the lines below it.';
   const hidden = firstHidden(text);
   if (hidden !== -1)
-    found.refuse(
+    findings.refuse(
       path,
       [
         `This script has the invisible character ${codeOf(text.charAt(hidden))}.`,
@@ -92,9 +95,9 @@ function checkSpelling(script: RecipeScript, recipe: RecipeFile, found: Findings
       ],
       hidden,
     );
-  const { type, tag } = found.leafAt(path)?.scalar ?? {};
-  if (tag === '!') found.refuse(path, ['YAML drops the `!` at the start of this script.', asBlock]);
-  const lines = found
+  const { type, tag } = findings.leafAt(path)?.scalar ?? {};
+  if (tag === '!') findings.refuse(path, ['YAML drops the `!` at the start of this script.', asBlock]);
+  const lines = findings
     .sourceAt(path)
     .trim()
     .split(/\n\s*/)
@@ -102,16 +105,25 @@ function checkSpelling(script: RecipeScript, recipe: RecipeFile, found: Findings
   const beginsCommand = (line: string, index: number) =>
     index > 0 && /^[\w[]/.test(line) && !/[|&;]$/.test(lines[index - 1] ?? '');
   if ((type === 'PLAIN' || type === 'BLOCK_FOLDED') && lines.some(beginsCommand))
-    found.warn(path, ['YAML joins the lines of this script into one.', asBlock]);
+    findings.warn(path, ['YAML joins the lines of this script into one.', asBlock]);
   const { all } = variablesIn(script, recipe);
   for (const { 1: name = '', index } of text.matchAll(/\{\{ ?(\w+) ?\}\}/g))
     if (all.includes(name))
-      found.warn(path, ['Quorate never changes the text of a script.', `Write \`$${name}\`.`], index);
+      findings.warn(path, ['Quorate never changes the text of a script.', `Write \`$${name}\`.`], index);
 }
 
 const installers = ['apt', 'apt-get', 'pip', 'pip3'];
 
-function checkCommands({ path }: RecipeScript, { commands, bare }: Outline, recipe: RecipeFile, found: Findings): void {
+/**
+ * Warns about typographic characters, `eval` and package installation in a script, and checks that the services it
+ * names exist.
+ */
+function checkCommands(
+  { path }: RecipeScript,
+  { commands, bare }: Outline,
+  recipe: RecipeFile,
+  findings: Findings,
+): void {
   for (const { text, at } of bare) {
     const { 0: character, index = 0 } = /[“”„‘’‚\u00a0\u202f]|^[–—]/.exec(text) ?? {};
     if (character === undefined) continue;
@@ -120,44 +132,44 @@ function checkCommands({ path }: RecipeScript, { commands, bare }: Outline, reci
       : /[–—]/.test(character)
         ? ['an option', '`-` or `--`']
         : ['a quote', 'quote'];
-    found.warn(
+    findings.warn(
       path,
       [`Bash does not take ${codeOf(character)} (${character}) for ${what}.`, `Type a plain ${plain} instead.`],
       at + index,
     );
     break;
   }
-  for (const [name, ...rest] of commands) {
+  for (const [name, ...args] of commands) {
     if (name?.text === 'eval')
-      found.warn(
+      findings.warn(
         path,
         ['`eval` runs whatever is in the values that it gets.', 'Use an array for a list of arguments.'],
         name.at,
       );
-    if (name !== undefined && installers.includes(name.text) && rest.some(({ text }) => text === 'install'))
-      found.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], name.at);
+    if (name !== undefined && installers.includes(name.text) && args.some(({ text }) => text === 'install'))
+      findings.warn(path, ['Nodes cannot reach the internet.', 'Install packages in the Dockerfile.'], name.at);
   }
-  const refer = referrer(recipe, found);
-  for (const { name, at } of serviceCommands(commands)) if (/^[\w-]+$/.test(name)) refer(path, name, 'service', at);
+  const refer = referrer(recipe, findings);
+  for (const { name, at } of listServiceCommands(commands)) if (/^[\w-]+$/.test(name)) refer(path, name, 'service', at);
 }
 
-/** Each service that a `systemctl` names. */
-function serviceCommands(commands: Outline['commands']) {
-  return commands.flatMap(([program, ...words]) => {
-    const [verb, ...names] = program?.text === 'systemctl' ? words.filter(({ text }) => !text.startsWith('-')) : [];
-    // `kill` can also have a signal.
+/** Lists each service that a `systemctl` command names, with the verb. */
+function listServiceCommands(commands: Outline['commands']) {
+  return commands.flatMap(([program, ...args]) => {
+    const [verb, ...names] = program?.text === 'systemctl' ? args.filter(({ text }) => !text.startsWith('-')) : [];
+    // Skip `kill`, whose arguments may include a signal name.
     if (verb?.text === 'kill') return [];
     return names.map(({ text, at }) => ({ verb: verb?.text, name: text.replace(/\.service$/, ''), at }));
   });
 }
 
-function warnOfUnusedServices(outlines: readonly Outline[], { services }: RecipeFile, found: Findings): void {
+function warnAboutUnusedServices(outlines: readonly Outline[], { services }: RecipeFile, findings: Findings): void {
   const enabled = outlines
-    .flatMap(({ commands }) => serviceCommands(commands))
+    .flatMap(({ commands }) => listServiceCommands(commands))
     .flatMap(({ verb, name }) => (verb === 'enable' ? name : []));
-  if (enabled.some((name) => name.includes('$')) || found.mistakes.length > 0) return;
+  if (enabled.some((name) => name.includes('$')) || findings.mistakes.length > 0) return;
   for (const { name } of services.filter((service) => !enabled.includes(service.name)))
-    found.warn(
+    findings.warn(
       ['services', name],
       [
         `No step enables the service "${shown(name)}", so it does not start with its node.`,
@@ -166,16 +178,16 @@ function warnOfUnusedServices(outlines: readonly Outline[], { services }: Recipe
     );
 }
 
-function warnOfConnect({ connect, settings }: RecipeFile, found: Findings): void {
+function warnAboutConnectVariables({ connect, settings }: RecipeFile, findings: Findings): void {
   const replaced: readonly string[] = connectVariables;
-  const others = ['host', ...variablesOf.step, ...settings.map(({ key }) => key)].filter(
+  const unreplaced = ['host', ...variablesOf.step, ...settings.map(({ key }) => key)].filter(
     (name) => !replaced.includes(name),
   );
   for (const [entry, { commands }] of connect.entries())
     for (const [line, command] of commands.entries())
       for (const { 1: name = '', index } of command.matchAll(/\$\{?(\w+)/g))
-        if (others.includes(name))
-          found.warn(
+        if (unreplaced.includes(name))
+          findings.warn(
             ['connect', entry, 'commands', line],
             [`\`$${name}\` is not replaced here.`, 'Only `$port`, `$lab` and `$node` are. The address is 127.0.0.1.'],
             index,

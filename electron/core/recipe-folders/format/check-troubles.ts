@@ -6,44 +6,56 @@ import { startServicesId, type RecipeFile } from './recipe-file.ts';
 import { referrer } from './references.ts';
 import { checkSize, typedSettings } from './test-cases.ts';
 
-/** Checks that each cause has at most one repair, and that the recipe has it. */
-export function checkCauses(recipe: RecipeFile, found: Findings): void {
+/**
+ * Checks the `causes` of a `recipe.yaml` (known errors of the product): each has at most one repair, and the recipe
+ * provides it.
+ */
+export function checkCauses(recipe: RecipeFile, findings: Findings): void {
   for (const [index, { repair, command }] of recipe.causes.entries()) {
     const at = (key: string) => ['causes', index, key];
     if (repair !== null && command !== null)
-      found.refuse(at('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
-    if (repair === memberActions.remove.id && recipe.join.length === 0 && found.wasRead(['join']))
-      found.refuse(at('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
+      findings.refuse(at('command'), ['A cause has `repair` or `command`, not both.', 'Remove one of them.']);
+    if (repair === memberActions.remove.id && recipe.join.length === 0 && findings.wasRead(['join']))
+      findings.refuse(at('repair'), ['Without `join`, no node can be replaced.', 'Add `join`, or name an action.']);
     if (repair !== memberActions.remove.id && repair !== startServicesId)
-      referrer(recipe, found)(at('repair'), repair, 'action');
+      referrer(recipe, findings)(at('repair'), repair, 'action');
   }
 }
 
-/** Checks the troubles against the rest of the recipe, and gives their values the types of their settings. */
-export function checkedTroubles(recipe: RecipeFile, found: Findings): readonly Trouble[] {
+/**
+ * Checks the `troubles` of a `recipe.yaml` (scripted faults) against the rest of the recipe, and returns them with
+ * their setting values converted from text to the declared types.
+ */
+export function checkedTroubles(recipe: RecipeFile, findings: Findings): readonly Trouble[] {
   if (recipe.troubles.length > 0 && recipe.canary === null)
-    found.refuse(['troubles'], ['Troubles are judged by writes, but the recipe has no test client.', 'Add `canary`.']);
-  const checked = (moves: readonly Move[], path: Path) =>
-    moves.map((move, index): Move => {
-      if (!('do' in move)) return move;
-      referrer(recipe, found)([...path, index, 'do'], move.do, 'action');
-      return { ...move, with: typedSettings(recipe, move.do, move.with ?? {}, [...path, index, 'with'], found) };
+    findings.refuse(
+      ['troubles'],
+      ['Troubles are judged by writes, but the recipe has no test client.', 'Add `canary`.'],
+    );
+  const validateFaultSteps = (faultSteps: readonly Move[], path: Path) =>
+    faultSteps.map((faultStep, index): Move => {
+      if (!('do' in faultStep)) return faultStep;
+      referrer(recipe, findings)([...path, index, 'do'], faultStep.do, 'action');
+      return {
+        ...faultStep,
+        with: typedSettings(recipe, faultStep.do, faultStep.with ?? {}, [...path, index, 'with'], findings),
+      };
     });
   return recipe.troubles.map((trouble) => {
     const at = (key: string) => ['troubles', trouble.name, key];
     const { nodes = null, expect = null, mend } = trouble;
-    checkSize(recipe, { nodes, expect }, at, found);
+    checkSize(recipe, { nodes, expect }, at, findings);
     if (trouble.says === null)
-      for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => found.has(at(one))))
-        found.refuse(at(key), [
+      for (const key of ['about', 'says', 'quotes', 'mend', 'challenge'].filter((one) => findings.has(at(one))))
+        findings.refuse(at(key), [
           'A harmless trouble has no warning and no repair.',
           `Remove \`${key}\` or \`harmless\`.`,
         ]);
     return {
       ...trouble,
-      settings: typedSettings(recipe, null, trouble.settings ?? {}, at('set'), found),
-      stage: checked(trouble.stage, at('stage')),
-      ...(mend === undefined ? {} : { mend: checked(mend, at('mend')) }),
+      settings: typedSettings(recipe, null, trouble.settings ?? {}, at('set'), findings),
+      stage: validateFaultSteps(trouble.stage, at('stage')),
+      ...(mend === undefined ? {} : { mend: validateFaultSteps(mend, at('mend')) }),
     };
   });
 }

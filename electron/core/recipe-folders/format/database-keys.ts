@@ -14,7 +14,8 @@ const words = section('`words`', {
   id: optional(roleWord, null, 'The heading for the id of a server. Default: `Server ID`.'),
 });
 
-function wordsOf(kind: FileDatabase['kind'], given: typeof words.blank): RoleWords {
+/** Completes the role names that a recipe gives with the defaults for its kind of database. */
+function completeRoleWords(kind: FileDatabase['kind'], given: typeof words.blank): RoleWords {
   const leader = given.leader ?? (kind === 'primary' ? 'primary' : raftWords.leader);
   const term = given.term ?? raftWords.term;
   return {
@@ -42,6 +43,7 @@ const promotedBy = section('`promotedBy`', {
   ),
 });
 
+/** The schema of one entry under `databases` in `recipe.yaml`. The help texts become the reference manual. */
 export const database = section(
   'a database',
   {
@@ -123,7 +125,7 @@ export const database = section(
   { synonyms: { type: 'kind', name: 'title', port: 'ports', healthcheck: 'status', probe: 'status' } },
 );
 
-/** A database with the defaults that depend on its id and kind. */
+/** Converts an entry of `databases` to a `FileDatabase`, filling in the defaults that depend on its id and kind. */
 export function databaseOf([id, written]: readonly [string, typeof database.blank]): FileDatabase {
   const { kind } = written;
   const title = written.title ?? id;
@@ -134,6 +136,6 @@ export function databaseOf([id, written]: readonly [string, typeof database.blan
     short: written.short ?? title,
     label: written.label ?? kind,
     data: written.data === null ? null : { path: written.data, user: written.user },
-    words: wordsOf(kind, written.words),
+    words: completeRoleWords(kind, written.words),
   };
 }

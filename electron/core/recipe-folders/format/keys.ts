@@ -50,7 +50,7 @@ const connection = section(
 
 const portName = word('port', /^[1-9]\d{0,4}(?:\/(?:tcp|udp))?$/, 'a number, e.g. `8008` or `7946/udp`');
 
-const portOf = ([key, name]: readonly [string, string]): FilePort => ({
+const toFilePort = ([key, name]: readonly [string, string]): FilePort => ({
   port: Number.parseInt(key),
   transport: key.endsWith('/udp') ? 'UDP' : 'TCP',
   name,
@@ -279,13 +279,17 @@ const recipe = section(
   },
 );
 
-/** The whole file. The values under `set` and `with` of its tests and troubles are still texts. */
+/**
+ * The schema of a whole `recipe.yaml`, which yields a `RecipeFile` with all defaults filled in. The help texts of its
+ * keys become the reference manual. The values under `set` and `with` of tests and troubles are still texts at this
+ * stage.
+ */
 export const recipeShape: Shape<RecipeFile> = mapped(recipe, (written): RecipeFile => {
   const title = written.title ?? written.name;
-  const serviceLike = (id: string) => (written.services.some(([name]) => name === id) ? id : null);
+  const findServiceNamed = (id: string) => (written.services.some(([name]) => name === id) ? id : null);
   const databases = written.databases
     .map(databaseOf)
-    .map((one) => ({ ...one, service: one.service ?? serviceLike(one.id) }));
+    .map((one) => ({ ...one, service: one.service ?? findServiceNamed(one.id) }));
   const { min, max } = written.nodes;
   return {
     ...written,
@@ -296,7 +300,7 @@ export const recipeShape: Shape<RecipeFile> = mapped(recipe, (written): RecipeFi
     needs: written.needs.map(([need, reason]) => ({ need, reason })),
     services: written.services.map(([name, one]) => ({ name, ...one })),
     databases,
-    ports: written.ports.map(portOf),
+    ports: written.ports.map(toFilePort),
     logs: written.logs.map(([name, one]) => ({ name, ...one })),
     founders: written.founders ?? (written.join.length === 0 ? 'all' : 'first'),
     actions: written.actions.map(([id, one]): FileAction => ({ id, ...one })),

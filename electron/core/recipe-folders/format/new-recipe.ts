@@ -6,24 +6,28 @@ import { packageRoot } from '../../../lib/package-root.ts';
 import { namePattern, nameRule } from './common-keys.ts';
 import { shown } from '../../../../shared/text/printable.ts';
 
-/** A recipe named `example`. */
+/** The folder of the template for new recipes. It is a working recipe named `example`. */
 export const templateFolder = join(packageRoot, 'resources', 'recipe-template');
 
 const files = ['recipe.yaml', 'Dockerfile'] as const;
 
-/** A copy, so that the folder also works on other machines. Hidden files are not part of a recipe. */
+/**
+ * The name of the JSON Schema file in a new recipe. It is a copy, so that the folder also works on other machines, and
+ * hidden, because hidden files are not part of a recipe.
+ */
 const schemaFile = '.recipe.schema.json';
 
+/** The recipe folder that `writeNewRecipe` has created. */
 export interface NewRecipe {
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path of the folder. */
   readonly folder: string;
   readonly files: readonly string[];
 }
 
 /**
- * Writes a small recipe that works into a folder, whose last part is its name. The folder can exist, but without the
- * files of a recipe.
+ * Writes a small working recipe into a folder. The last part of the path becomes the recipe's name. The folder may
+ * exist, but must not contain the files of a recipe.
  * @param reserved the names of Quorate's own recipes
  * @throws LabError 'input/invalid'
  */
@@ -34,15 +38,15 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
   const template = async (file: string) => plainLines(await readFile(join(templateFolder, file), 'utf8'));
   const schema = `# yaml-language-server: $schema=./${schemaFile}\n`;
   const texts = {
-    'recipe.yaml': schema + (await template('recipe.yaml')).replace(/^name: example$/m, `name: ${asYaml(name)}`),
+    'recipe.yaml': schema + (await template('recipe.yaml')).replace(/^name: example$/m, `name: ${quoteIfNeeded(name)}`),
     Dockerfile: await template('Dockerfile'),
   };
   try {
     await mkdir(folder, { recursive: true });
     const existing = await readdir(folder);
-    const present = existing.find((one) => /^(?:recipe\.ya?ml|dockerfile)$/i.test(one));
-    if (present !== undefined)
-      throw invalid(`${join(path, present)} exists already. Nothing was written.`, 'Choose another name.');
+    const conflicting = existing.find((one) => /^(?:recipe\.ya?ml|dockerfile)$/i.test(one));
+    if (conflicting !== undefined)
+      throw invalid(`${join(path, conflicting)} exists already. Nothing was written.`, 'Choose another name.');
     for (const file of files) await writeFile(join(folder, file), texts[file], { flag: 'wx' });
     if (!existing.includes(schemaFile))
       await writeFile(join(folder, schemaFile), await readFile(join(packageRoot, 'resources/recipe.schema.json')), {
@@ -51,12 +55,12 @@ export async function writeNewRecipe(path: string, reserved: readonly string[]):
   } catch (error) {
     if (error instanceof LabError) throw error;
     const { code = '', message } = error as NodeJS.ErrnoException;
-    throw invalid(`Cannot write to ${path}: ${reasons[code] ?? message}.`, 'Choose another name or place.');
+    throw invalid(`Cannot write to ${path}: ${errnoReasons[code] ?? message}.`, 'Choose another name or place.');
   }
   return { name, folder, files };
 }
 
-const reasons: Readonly<Record<string, string>> = {
+const errnoReasons: Readonly<Record<string, string>> = {
   EEXIST: 'a file has this name',
   ENOTDIR: 'a part of this path is a file',
   EACCES: 'you have no permission',
@@ -64,13 +68,13 @@ const reasons: Readonly<Record<string, string>> = {
 
 const invalid = (message: string, fix: string) => new LabError('input/invalid', message, { field: 'name', fix });
 
-/** Without quotes, YAML has another meaning for these. */
-const asYaml = (name: string) => (['null', 'true', 'false'].includes(name) ? `'${name}'` : name);
+/** Quotes the names that YAML would otherwise read as null or a boolean. */
+const quoteIfNeeded = (name: string) => (['null', 'true', 'false'].includes(name) ? `'${name}'` : name);
 
 function refuseName(name: string, reserved: readonly string[]): void {
   if (reserved.includes(name)) throw invalid(`Quorate has a recipe "${name}" itself.`, `Use my-${name}`);
   if (namePattern.test(name)) return;
-  const near = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
-  const fix = namePattern.test(near) && !reserved.includes(near) ? `Use ${near}` : `Use ${nameRule}.`;
+  const suggestion = name.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
+  const fix = namePattern.test(suggestion) && !reserved.includes(suggestion) ? `Use ${suggestion}` : `Use ${nameRule}.`;
   throw invalid(`"${shown(name)}" is not a valid name of a recipe.`, fix);
 }

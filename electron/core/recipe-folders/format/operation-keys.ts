@@ -6,7 +6,7 @@ import { path, sentence, user } from './common-keys.ts';
 import type { FileData, FileRecovery, FileUpgrade } from './recipe-file.ts';
 import { steps } from './step-keys.ts';
 
-/** The key `upgrade`. */
+/** The schema of the key `upgrade` in `recipe.yaml`: how a running node is upgraded to the product's next release. */
 export const upgrade: Shape<FileUpgrade> = section('`upgrade`', {
   from: required(line(20), 'The older release, as the `version` of the status line begins, e.g. `3.4`.'),
   to: required(line(20), 'The same for the newer one.'),
@@ -36,7 +36,7 @@ const log = section('`log`', {
   ),
 });
 
-/** The key `recoverQuorum`. */
+/** The schema of the key `recoverQuorum` in `recipe.yaml`: how one surviving node forms a cluster again. */
 export const recovery: Shape<FileRecovery> = section('`recoverQuorum`', {
   steps: required(steps(1), 'They make the surviving node a cluster of one. They can be repeated.'),
   log: optional(
@@ -46,7 +46,7 @@ export const recovery: Shape<FileRecovery> = section('`recoverQuorum`', {
   ),
 });
 
-/** The key `data`. */
+/** The schema of the key `data` in `recipe.yaml`: the scripts that save and load data for `quorate data`. */
 export const data: Shape<FileData> = section('`data`', {
   accepts: optional(
     listOf(oneOf(...dataFeatures), 'a list of features'),

@@ -12,47 +12,51 @@ import { checkedTests } from './test-cases.ts';
 import type { Path } from '../../../lib/files/shape/tree.ts';
 import { checkCauses, checkedTroubles } from './check-troubles.ts';
 
-/** What was found in a `recipe.yaml`. */
+/** The result of reading a `recipe.yaml`. */
 export interface ReadRecipe {
-  /** Null if there are problems. */
+  /** The recipe, or null if there are problems. */
   readonly recipe: RecipeFile | null;
-  /** In the order of the file. */
+  /** The validation errors, in the order of the file. */
   readonly problems: readonly Problem[];
-  /** What may not be meant as it is read. The recipe can be used all the same. */
+  /** Warnings about things that the author probably did not intend. The recipe can still be used. */
   readonly warnings: readonly Problem[];
-  /** The place in the file of a line of a script, counted from 1. @param path `RecipeScript.path` */
+  /**
+   * Returns the position in the file of a line of a script.
+   * @param path the script's `RecipeScript.path`
+   * @param line the line within the script, starting at 1
+   */
   placeIn(path: Path, line: number): TextPosition;
 }
 
 export interface ReadOptions {
-  /** Names that the recipe must not have, e.g. those of built-in recipes. */
+  /** The names that the recipe must not have, e.g. those of built-in recipes. */
   readonly reserved?: readonly string[];
   /**
-   * Further checks. They also run if there are mistakes, on a recipe with stand-ins for the values that could not be
-   * read.
+   * Further checks. They run even if there are validation errors, on a recipe with placeholders for the values that
+   * could not be read.
    */
   readonly check?: (recipe: RecipeFile, found: Findings) => void;
 }
 
-const start = { line: 1, column: 1 };
+const fileStart = { line: 1, column: 1 };
 
 /**
- * Reads the text of a `recipe.yaml`, and checks its keys and what they refer to. It runs nothing, and does not throw.
- * Labs carry such texts, so whatever this accepts has to stay accepted. Stricter checks belong in
- * `check-recipe-file.ts`.
+ * Parses the text of a `recipe.yaml`, and validates its keys and their cross-references. It runs no script, and does
+ * not throw. Existing labs store such texts in their labels, so whatever this function accepts must stay accepted.
+ * Stricter checks belong in `check-recipe-file.ts`.
  */
 export function readRecipeFile(given: string, { reserved = [], check }: ReadOptions = {}): ReadRecipe {
   const text = plainLines(given);
   const bytes = Buffer.byteLength(text);
   if (bytes > largestRecipeFile) {
     const message = `The file has ${Math.ceil(bytes / 1024)} KiB, but at most ${largestRecipeFile / 1024} are allowed.`;
-    return refused([mistake(start, '', message, 'Put long scripts into files that the Dockerfile copies.')]);
+    return toFailedResult([mistake(fileStart, '', message, 'Put long scripts into files that the Dockerfile copies.')]);
   }
   const yaml = new YamlText(text);
-  const other = whyNoRecipe(yaml);
-  if (other !== null) return refused([other]);
+  const wrongFileError = detectWrongFile(yaml);
+  if (wrongFileError !== null) return toFailedResult([wrongFileError]);
   const { value: written, found } = checkYaml(yaml, recipeShape);
-  if (written === null) return refused(found.mistakes);
+  if (written === null) return toFailedResult(found.mistakes);
   if (reserved.includes(written.name))
     found.refuse(
       ['name'],
@@ -78,12 +82,15 @@ export function readRecipeFile(given: string, { reserved = [], check }: ReadOpti
   };
 }
 
-function refused(mistakes: readonly Mistake[]): ReadRecipe {
-  return { recipe: null, problems: problemsOf(mistakes), warnings: [], placeIn: () => start };
+function toFailedResult(mistakes: readonly Mistake[]): ReadRecipe {
+  return { recipe: null, problems: problemsOf(mistakes), warnings: [], placeIn: () => fileStart };
 }
 
-/** For a file in which every key would be a mistake. */
-function whyNoRecipe(yaml: YamlText): Mistake | null {
+/**
+ * Returns a single error for a file that is not a recipe of format 1 at all, instead of one error for each of its keys.
+ * Returns null otherwise.
+ */
+function detectWrongFile(yaml: YamlText): Mistake | null {
   const example = 'The page "Your own recipes" of the manual has an example.';
   const has = (key: string) => yaml.map?.has(key) === true;
   const format: unknown = yaml.map?.get('format');

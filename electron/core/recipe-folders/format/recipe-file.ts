@@ -5,19 +5,22 @@ import type { Parameter, Setting } from '../../../../shared/model/request.ts';
 import type { Need } from '../../../engines/specs.ts';
 import type { Expected, Trouble } from '../../recipes/troubles/trouble.ts';
 
-/** The file in a recipe's folder. The first name is the usual one. */
+/** The accepted names of the recipe file in a recipe folder. The first is the usual one. */
 export const recipeFileNames = ['recipe.yaml', 'recipe.yml'] as const;
 
-/** Size of the largest `recipe.yaml`, in bytes. A lab carries it in a label. */
+/** The maximum size of a `recipe.yaml`. It is limited because a lab stores the file in a label. */
 export const largestRecipeFile = 48 * 1024;
 
-/** A script for `bash -eu -o pipefail -c` in a node. Values reach it only as the variables of `variables.ts`. */
+/**
+ * A script that runs with `bash -eu -o pipefail -c` in a node. Values reach it only through the environment variables
+ * listed in `variables.ts`.
+ */
 export type Script = string;
 
 /**
- * A checked `recipe.yaml` with all defaults. Its maps are lists here, in the order of the file. Every name that refers
- * to another part exists. Apart from scripts, its texts have one line, a limited length and no control characters.
- * `keys.ts` describes each key for authors.
+ * A validated `recipe.yaml` with all defaults filled in. The file's maps are lists here, in the order of the file.
+ * Every name that refers to another part exists. Apart from scripts, all texts are single lines of limited length
+ * without control characters. `keys.ts` describes each key for authors.
  */
 export interface RecipeFile {
   readonly format: 1;
@@ -25,170 +28,189 @@ export interface RecipeFile {
   readonly title: string;
   readonly summary: string;
   readonly purpose: string | null;
-  /** `min` only limits labs that form a cluster. */
+  /** The size limits of a lab. `min` applies only to labs that form a cluster. */
   readonly nodes: { readonly default: number; readonly min: number; readonly max: number };
   readonly memoryMiB: number;
   readonly needs: readonly { readonly need: Need; readonly reason: string }[];
   readonly settings: readonly Parameter[];
   readonly services: readonly FileService[];
-  /** At least one. */
+  /** The databases; at least one. */
   readonly databases: readonly FileDatabase[];
-  /** For the shell of the user's own machine. Quorate only shows these commands. */
+  /** Client commands for the shell of the user's own machine. Quorate only displays them. */
   readonly connect: readonly Connection[];
-  /** Names for captures, apart from the ports of databases. */
+  /** The names of ports in packet captures, apart from the ports of databases. */
   readonly ports: readonly FilePort[];
-  /** Log files, apart from the output of services. */
+  /** The log files, apart from the output of services. */
   readonly logs: readonly FileLog[];
-  /** Names of the product's programs: letters, digits, `_`, `.` and `-`. */
+  /** The names of the product's programs: letters, digits, `_`, `.` and `-`. */
   readonly programs: readonly string[];
-  /** For every new node. */
+  /** The steps that run on every new node, before `bootstrap` or `join`. */
   readonly prepare: readonly FileStep[];
-  /** The nodes that run `bootstrap`. Always `all` without `join`. */
+  /** The nodes that run `bootstrap`. Always `all` if there is no `join`. */
   readonly founders: 'first' | 'all';
-  /** At least one step. */
+  /** The steps that form the cluster; at least one. */
   readonly bootstrap: readonly FileStep[];
-  /** Empty if nodes cannot be added and removed. */
+  /** The steps that add a node. Empty if nodes cannot be added and removed. */
   readonly join: readonly FileStep[];
-  /** Before the container of a node is removed. */
+  /** The steps that run before the container of a node is removed. */
   readonly leave: readonly FileStep[];
-  /** After that. None of these steps is `on: node`. */
+  /** The steps that run after the container of a node was removed. None of them has `on: node`. */
   readonly forget: readonly FileStep[];
   readonly actions: readonly FileAction[];
   readonly upgrade: FileUpgrade | null;
   readonly recoverQuorum: FileRecovery | null;
   readonly data: FileData | null;
-  /** Without it, the recipe has no drills, proofs or experiments. */
+  /** The test client. If it is null, the recipe has no drills, proofs or experiments. */
   readonly canary: FileCanary | null;
   readonly console: readonly string[];
   readonly tests: readonly FileTest[];
   readonly causes: readonly FileCause[];
-  /** Only its own. */
+  /** The troubles that the recipe itself declares, without the generic ones. */
   readonly troubles: readonly Trouble[];
 }
 
-/** Id of the action that every recipe with services has. */
+/** The id of the action that Quorate adds to every recipe with services. */
 export const startServicesId = 'start-services';
 
-/** An error of the product, and what to do about it. It has at most one of `repair` and `command`. */
+/** A known error message of the product, and what to do about it. At most one of `repair` and `command` is set. */
 export interface FileCause {
-  /** For `shared/text/matches.ts`. */
+  /** The patterns that match the error message, in the syntax of `shared/text/matches.ts`. */
   readonly pattern: readonly string[];
   readonly sentence: string;
-  /** Id of an action, or of the removal of a member. */
+  /** The id of the action that repairs it, or that of the built-in action which removes a member. */
   readonly repair: string | null;
-  /** For the node with the problem. */
+  /** A command that repairs it, to be run on the affected node. */
   readonly command: string | null;
 }
 
-/** A program that the node's supervisor runs, once a step has enabled it. Its output is a log of the same name. */
+/** A program that the node's supervisor runs once a step has enabled it. Its output is a log of the same name. */
 export interface FileService {
   readonly name: string;
   readonly run: Script;
-  /** Null for root, here and in the other parts. */
+  /** The user that runs it. Null means root, here and in every other `user` field of this file. */
   readonly user: string | null;
 }
 
+/** One entry of `databases`: a part of the cluster that replicates or votes. */
 export interface FileDatabase {
   readonly id: string;
   readonly title: string;
   readonly short: string;
-  /** Beside the title, e.g. `Raft`. */
+  /** The replication method, shown beside the title, e.g. `Raft`. */
   readonly label: string;
   readonly kind: 'majority' | 'primary';
-  /** Prints the status line. */
+  /** The script that prints the node's status line. */
   readonly status: Script;
-  /** Of `status`, `kill`, `unreplicated` and `empty`. */
+  /** The user that runs `status`, `kill`, `unreplicated` and `empty`. */
   readonly user: string | null;
-  /** The service that is, or starts, its server. */
+  /** The service that is, or starts, the database server. */
   readonly service: string | null;
-  /** Kills its server. Null: kill `service`. The canary's database has at least one of the two. */
+  /**
+   * The script that kills the server. If it is null, `service` is killed. The canary's database has at least one of the
+   * two.
+   */
   readonly kill: Script | null;
-  /** The folder with its files. `user`: its owner. */
+  /** The data folder, and the user who owns it. */
   readonly data: { readonly path: string; readonly user: string | null } | null;
-  /** See `DiskPart.writtenBy`. Only with `data`. */
+  /** The program that writes the data; see `DiskPart.writtenBy`. Set only together with `data`. */
   readonly writtenBy: string | null;
   readonly words: RoleWords;
-  /** TCP. Both can be the same port. */
+  /** The TCP ports for peers and for clients, which can be the same. */
   readonly ports: { readonly peers: number; readonly clients: number | null } | null;
-  /** Only for `majority`. */
+  /** Only for `majority`: whether the members elect no leader. */
   readonly leaderless: boolean;
-  /** Only for `majority`: every server takes writes and passes them to the leader. */
+  /** Only for `majority`: whether every server accepts writes and forwards them to the leader. */
   readonly forwardsWrites: boolean;
-  /** Only for `majority`. */
+  /** Only for `majority`: `freezes` if clients can still write without a quorum, but no failover takes place. */
   readonly withoutQuorum: 'freezes' | null;
   /**
-   * Only for `primary`. Null if a person promotes. `needs`: id of a `majority` database. `choosesNewest`: it never
-   * promotes a copy while it could promote a newer one.
+   * Only for `primary`: the failover manager, or null if failover is manual. `needs` is the id of a `majority` database
+   * whose quorum it needs. `choosesNewest` means that it always promotes the newest available replica.
    */
   readonly promotedBy: {
     readonly title: string;
     readonly needs: string | null;
     readonly choosesNewest: boolean;
   } | null;
-  /** Only with `promote`, and both or none: makes a primary acknowledge no writes, and undoes that. */
+  /**
+   * Only with `promote`: `holdWrites` stops a primary from acknowledging writes, and `releaseWrites` undoes that.
+   * Either both are set or neither.
+   */
   readonly holdWrites: Script | null;
   readonly releaseWrites: Script | null;
-  /** Only for `primary`: prints a line for each part of the data on a node that no other copy gets. */
+  /** Only for `primary`: prints a line for each part of a node's data that is not replicated. */
   readonly unreplicated: Script | null;
   /**
-   * Only for `primary`: paths, each with the first words of a line that the file has if the server starts with its
-   * writes.
+   * Only for `primary`: file paths, each with the first words of a line that the file contains if persistence is on.
    */
   readonly onDisk: readonly (readonly [string, string])[] | null;
   /** Only for `primary`: succeeds if the server on a node holds no data. */
   readonly empty: Script | null;
-  /** Prints why the manager wants to replace the primary on this node, although it runs. */
+  /** Prints why the failover manager intends to replace the primary on this node although it is running. */
   readonly givenUp: Script | null;
-  /** What the `index` of its status counts. */
+  /** The unit of `index` in the status line. */
   readonly indexCounts: 'bytes' | null;
-  /** Only for `primary` without `promotedBy`: id of the action that promotes its node. It has `on: node`. */
+  /**
+   * Only for `primary` without `promotedBy`: the id of the action that promotes the node it runs on. That action has
+   * `on: node`.
+   */
   readonly promote: string | null;
 }
 
+/** One entry of `ports`: a name for a port in packet captures. */
 export interface FilePort {
   readonly port: number;
   readonly transport: 'TCP' | 'UDP';
   readonly name: string;
 }
 
-/** It has no patterns for times and levels: a stranger's regular expression would run in Quorate's process. */
+/**
+ * One entry of `logs`. It deliberately has no patterns for times and levels, because an untrusted regular expression
+ * would run in Quorate's process.
+ */
 export interface FileLog {
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path in the node. */
   readonly path: string;
   /** Set if only this user may read it. */
   readonly user: string | null;
 }
 
+/** One step of a list such as `bootstrap`, or of an action: a script and the nodes on which it runs. */
 export interface FileStep {
-  /** It changes nothing, and its failure refuses the operation. */
+  /** Whether the step is a precondition check: it changes nothing, and its failure refuses the operation. */
   readonly check: boolean;
   readonly title: string;
   readonly run: Script;
   /**
-   * - `node`: the node in question. In an action of the whole lab, that is one working member.
-   * - `peer`: one working member, not the node in question if there is another. In `bootstrap`: once, on the first
-   *   founder.
-   * - `leader`: of {@link mainDatabase}.
-   * - `others`, `all`: the running members without or with the node in question, one after the other. Not in `prepare`
+   * Where the step runs:
+   * - `node`: the node that the operation is about. In an action on the whole lab, that is one working member.
+   * - `peer`: one working member, other than that node if possible. In `bootstrap`: once, on the first founder.
+   * - `leader`: the leader of {@link getMainDatabase}.
+   * - `others`, `all`: the running members, without or with that node, one after the other. Not allowed in `prepare`
    *   and `bootstrap`.
    */
   readonly on: 'node' | 'peer' | 'leader' | 'others' | 'all';
   readonly user: string | null;
-  /** Name of the variable that has its output in the later steps of the run. Never with `others` or `all`. */
+  /**
+   * The name of the variable in which later steps of the run get this step's output. Not allowed with `others` or
+   * `all`.
+   */
   readonly save: string | null;
   /**
-   * Whether it is repeated after a failure, until `timeout`. A list: only if its output contains one of these texts.
+   * Whether the step is retried after a failure, until `timeout`. A list means: only if its output contains one of
+   * these texts.
    */
   readonly retry: boolean | readonly string[];
-  /** In seconds. */
+  /** The timeout of the step, in seconds. */
   readonly timeout: number;
 }
 
-/** What an action does to the copies of the data. */
+/** The possible effects of an action on the replicas, which decide how it is checked for data loss. */
 export const effects = ['none', 'promotes node', 'promotes any', 'replaces node', 'ends split'] as const;
 export type Effect = (typeof effects)[number];
 
+/** One entry of `actions`: an operation that users can start on a lab or node. */
 export interface FileAction {
   readonly id: string;
   readonly title: string;
@@ -196,40 +218,51 @@ export interface FileAction {
   readonly group: string;
   readonly on: 'lab' | 'node';
   readonly whichNode: string | null;
-  /** Variables of its steps. Their names differ from those of the recipe's settings. */
+  /**
+   * The action's settings, which its steps get as variables. Their names differ from those of the recipe's settings.
+   */
   readonly settings: readonly Parameter[];
-  /** Id of a database that must take writes. */
+  /** The id of a database that must accept writes for the action to be offered. */
   readonly needs: string | null;
-  /** The data that it erases, for the question before it runs. */
+  /** Describes the data that the action erases, for the confirmation prompt. */
   readonly loses: string | null;
-  /** At most one action has each value, and it has `on: node`. `old primary`: its node follows `$leader` afterwards. */
+  /**
+   * The problem that the action repairs. At most one action has each value, and it has `on: node`. With `old primary`,
+   * its node follows `$leader` afterwards.
+   */
   readonly repairs: 'server' | 'old primary' | 'quorum' | null;
   readonly onlyReads: boolean;
-  /** As it is written. {@link effectOf} adds what follows from other keys. */
+  /** The effect as written in the file. {@link getActionEffect} adds what other keys imply. */
   readonly effect: Effect | null;
-  /** At least one. */
+  /** The steps; at least one. */
   readonly steps: readonly FileStep[];
 }
 
-/** From the image that is built with `VERSION=previous` to the usual one, in a running node. */
+/**
+ * The key `upgrade`: how a running node is upgraded from the image built with `VERSION=previous` to the version of the
+ * usual image.
+ */
 export interface FileUpgrade {
-  /** How the `version` of status lines begins, before and after. */
+  /** The prefix of `version` in the status line before the upgrade. `to` is the prefix afterwards. */
   readonly from: string;
   readonly to: string;
   readonly install: Script;
   readonly steps: readonly FileStep[];
-  /** Why the leader comes last. Null if any order is right. */
+  /** The reason why the leader must be upgraded last, or null if any order works. */
   readonly leaderLast: string | null;
 }
 
-/** How one node goes on without the others. */
+/** The key `recoverQuorum`: how one surviving node continues without the others. */
 export interface FileRecovery {
   readonly steps: readonly FileStep[];
-  /** For the main database, if it has votes. Without it, its copies cannot be compared. */
+  /**
+   * How to read the log of the main database, if that is of the kind `majority`. If it is null, the replicas cannot be
+   * compared.
+   */
   readonly log: { readonly folder: string; readonly lastWrite: Script } | null;
 }
 
-/** See `DataScripts`. They are for the main database. */
+/** The key `data`: the scripts that save and load the main database. See `DataScripts`. */
 export interface FileData {
   readonly accepts: readonly DataFeature[];
   readonly save: Script;
@@ -237,58 +270,67 @@ export interface FileData {
   readonly prepare: Script | null;
   readonly load: Script;
   readonly discard: Script | null;
-  /** Not a key of the file: the programs that an older image lacks, by their names. */
+  /** The helper programs that an older image lacks, by name. This is not a key of the file. */
   readonly programs?: ReadonlyMap<string, string>;
   readonly switch: readonly FileStep[];
   readonly user: string | null;
 }
 
-/** The test client. Its scripts can run on any node. Exit code 0 means yes. */
+/**
+ * The key `canary`: the scripts of the test client. They can run on any node. For a yes/no question, exit code 0 means
+ * yes.
+ */
 export interface FileCanary {
   readonly database: string;
-  /** Seconds within which writes work again after the leader is lost. */
+  /** The number of seconds within which writes are expected to work again after the leader is lost. */
   readonly failover: number;
   readonly user: string | null;
-  /** Before the first write of each drill. It must also succeed if it has run before. */
+  /** Runs before the first write of each drill. It must also succeed if it has run before. */
   readonly prepare: Script | null;
-  /** Stores `$n` for `$drill` as a client on this node would. It finds the server itself. */
+  /** Stores the number `$n` under the name `$drill`, as a client on this node would. It finds the server by itself. */
   readonly write: Script;
   /** Texts in the output of a failed write that prove that it was not stored. */
   readonly refused: readonly string[];
-  /** Whether the copy on this node has `$n` for `$drill`. */
+  /** Tests whether the replica on this node has `$n` for `$drill`. */
   readonly has: Script;
   /** Prints a line `DRILL N` for each stored write of all drills, as a client on this node reads them. */
   readonly list: Script;
   /** Removes the writes of `$drill`. It also succeeds if there are none. */
   readonly remove: Script;
-  /** Whether the server at the address `$server` would accept a write from this node. It commits nothing. */
+  /** Tests whether the server at the address `$server` would accept a write from this node. It commits nothing. */
   readonly probe: Script | null;
-  /** Whether the follower at `$server` lets in a client of this node. */
+  /** Tests whether the follower at `$server` accepts a client connection from this node. */
   readonly probeFollower: Script | null;
-  /** Prints what changes with the data of the copy on this node, apart from the canary's writes. */
+  /** Prints a checksum of the replica on this node, excluding the canary's writes. */
   readonly digest: Script | null;
 }
 
-/** A state for `quorate recipe test`. It has at most one of `do` and `run`. */
+/**
+ * One entry of `tests`: a state that `quorate recipe test` produces, and the verdict that it expects. At most one of
+ * `do` and `run` is set.
+ */
 export interface FileTest {
   readonly title: string;
-  /** Null: the default of the recipe. */
+  /** The number of nodes, or null for the recipe's default. */
   readonly nodes: number | null;
   /** Valid values for some of the recipe's settings. */
   readonly set: Readonly<Record<string, Setting>>;
-  /** Id of an action. */
+  /** The id of the action that produces the state. */
   readonly do: string | null;
   /** Valid values for some settings of that action. */
   readonly with: Readonly<Record<string, Setting>>;
   readonly run: Script | null;
-  /** Where `run` runs, and the node of `do` and `repair` if they need one. `follower`: any one. */
+  /** Where `run` runs, and the node for `do` and `repair` if they need one. `follower` means any one follower. */
   readonly on: 'leader' | 'follower' | 'followers' | 'all';
-  /** Id of an action that makes the lab healthy again. */
+  /** The id of an action that makes the lab healthy again. */
   readonly repair: string | null;
   readonly expect: Expected;
 }
 
-/** The database whose leader is `$leader`: that of the canary, or the first. */
+/**
+ * Returns the recipe's main database, whose leader is `$leader`: the one that the canary writes to, otherwise the
+ * first.
+ */
 export function mainDatabase<D extends Pick<FileDatabase, 'id'> = FileDatabase>({
   databases,
   canary,
@@ -301,7 +343,10 @@ export function mainDatabase<D extends Pick<FileDatabase, 'id'> = FileDatabase>(
   return main;
 }
 
-/** What an action does to the copies. `unknown`: the recipe does not say, and it may change a primary. */
+/**
+ * Returns what an action does to the replicas, from its `effect` or from what other keys imply. `unknown` means that
+ * the recipe does not say, so the action may change the primary.
+ */
 export function effectOf({ databases }: Pick<RecipeFile, 'databases'>, action: FileAction): Effect | 'unknown' {
   if (databases.some(({ promote }) => promote === action.id)) return 'promotes node';
   if (action.repairs === 'old primary') return 'replaces node';

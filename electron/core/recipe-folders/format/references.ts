@@ -17,22 +17,29 @@ import { variablesOf } from './variables.ts';
 import { diskFaultsKey } from '../../../../shared/model/disk.ts';
 import { recoverQuorumId, upgradeId } from '../../../../shared/model/recipe.ts';
 
-/** Actions that Quorate adds to every recipe. */
-const ownActions = [memberActions.add.id, memberActions.remove.id, startServicesId];
-/** Released recipes can have a setting with a name that only newer kinds of scripts get. */
-const ownVariables: readonly string[] = Object.entries(variablesOf).flatMap(([kind, names]) =>
+/** The ids of the actions that Quorate adds to every recipe. */
+const reservedActionIds = [memberActions.add.id, memberActions.remove.id, startServicesId];
+/**
+ * The variable names that a setting must not have. Those that only the newer kinds of script get are left out, because
+ * released recipes may already have settings with these names.
+ */
+const reservedVariables: readonly string[] = Object.entries(variablesOf).flatMap(([kind, names]) =>
   ['move', 'file', 'data', 'discard'].includes(kind) ? [] : names,
 );
 
-/** Refuses a name that nothing in the recipe has. Null is no name. @param offset of the name in a script */
-type Refer = (
+/**
+ * Reports an error if the recipe has no service, database, action or setting with this name. A null name is ignored.
+ * @param offset the offset of the name within a script
+ */
+type CheckReference = (
   path: Path,
   name: string | null,
   what: 'service' | 'database' | 'action' | 'setting',
   offset?: number,
 ) => void;
 
-export function referrer({ services, databases, actions, settings }: RecipeFile, found: Findings): Refer {
+/** Creates the function that checks a reference from one part of a recipe to another. */
+export function referrer({ services, databases, actions, settings }: RecipeFile, findings: Findings): CheckReference {
   const names = {
     service: services.map(({ name }) => name),
     database: databases.map(({ id }) => id),
@@ -41,100 +48,113 @@ export function referrer({ services, databases, actions, settings }: RecipeFile,
   };
   return (path, name, what, offset = 0) => {
     const known = names[what];
-    if (name === null || known.includes(name) || !found.wasRead([`${what}s`])) return;
+    if (name === null || known.includes(name) || !findings.wasRead([`${what}s`])) return;
     const fix = known.length === 0 ? `Add it under \`${what}s\`.` : suggest(name, known.map(shown), `Its ${what}s`);
-    found.refuse(path, [`The recipe has no ${what} "${shown(name)}".`, fix], offset);
+    findings.refuse(path, [`The recipe has no ${what} "${shown(name)}".`, fix], offset);
   };
 }
 
-/** Checks that the parts of a recipe fit together. */
-export function checkReferences(recipe: RecipeFile, found: Findings): void {
+/**
+ * Checks that the parts of a parsed `recipe.yaml` are consistent: every name refers to something that exists, and no
+ * keys contradict each other. Errors are added to `findings`.
+ */
+export function checkReferences(recipe: RecipeFile, findings: Findings): void {
   const { nodes, settings, databases, actions } = recipe;
-  if ((nodes.default > nodes.max || nodes.default < nodes.min) && found.wasRead(['nodes', 'max']))
-    found.refuse(
+  if ((nodes.default > nodes.max || nodes.default < nodes.min) && findings.wasRead(['nodes', 'max']))
+    findings.refuse(
       ['nodes', 'default'],
       [
         `A new lab must have ${nodes.min} to ${nodes.max} nodes, not ${nodes.default}.`,
         'Change `default`, `min` or `max`.',
       ],
     );
-  checkNames(settings, ['settings'], [], found);
+  checkNames(settings, ['settings'], [], findings);
   if (settings.some(({ key }) => key === 'form'))
-    found.refuse(['settings', 'form'], ['Quorate adds the setting "form" itself.', 'Choose another name.']);
-  for (const database of databases) checkDatabase(database, recipe, found);
-  for (const phase of phases) checkSteps(recipe[phase], [phase], settings, recipe, found);
-  for (const action of actions) checkAction(action, recipe, found);
-  for (const { path, steps } of operationSteps(recipe)) checkSteps(steps, path, settings, recipe, found);
-  checkOperations(recipe, found);
-  checkMembers(recipe, found);
-  checkCanary(recipe, found);
-  checkUsers(recipe, found);
-  checkPortsAndLogs(recipe, found);
+    findings.refuse(['settings', 'form'], ['Quorate adds the setting "form" itself.', 'Choose another name.']);
+  for (const database of databases) checkDatabase(database, recipe, findings);
+  for (const phase of phases) checkSteps(recipe[phase], [phase], settings, recipe, findings);
+  for (const action of actions) checkAction(action, recipe, findings);
+  for (const { path, steps } of operationSteps(recipe)) checkSteps(steps, path, settings, recipe, findings);
+  checkOperations(recipe, findings);
+  checkMembers(recipe, findings);
+  checkCanary(recipe, findings);
+  checkUsers(recipe, findings);
+  checkPortsAndLogs(recipe, findings);
 }
 
-function refuseTaken(name: string, path: Path, settings: readonly Parameter[], found: Findings): void {
+function refuseTaken(name: string, path: Path, settings: readonly Parameter[], findings: Findings): void {
   const fix = 'Choose another name.';
-  if (ownVariables.includes(name)) found.refuse(path, [`Quorate sets the variable "${name}" itself.`, fix]);
-  else if (settings.some(({ key }) => key === name)) found.refuse(path, [`"${name}" is a setting already.`, fix]);
+  if (reservedVariables.includes(name)) findings.refuse(path, [`Quorate sets the variable "${name}" itself.`, fix]);
+  else if (settings.some(({ key }) => key === name)) findings.refuse(path, [`"${name}" is a setting already.`, fix]);
 }
 
-function checkNames(all: readonly Parameter[], path: Path, taken: readonly Parameter[], found: Findings): void {
-  for (const { key } of all) refuseTaken(key, [...path, key], taken, found);
+function checkNames(
+  parameters: readonly Parameter[],
+  path: Path,
+  taken: readonly Parameter[],
+  findings: Findings,
+): void {
+  for (const { key } of parameters) refuseTaken(key, [...path, key], taken, findings);
 }
 
-const onlyFor = {
+const keysOnlyForKind = {
   majority: ['leaderless', 'forwardsWrites', 'withoutQuorum'],
   primary: ['promotedBy', 'promote', 'holdWrites', 'releaseWrites', 'unreplicated', 'onDisk', 'empty', 'givenUp'],
 } as const;
 
-function checkDatabase(database: FileDatabase, recipe: RecipeFile, found: Findings): void {
+function checkDatabase(database: FileDatabase, recipe: RecipeFile, findings: Findings): void {
   const { databases, actions } = recipe;
   const { id, kind, service, promotedBy, promote } = database;
   const at = (...keys: Path) => ['databases', id, ...keys];
-  const refer = referrer(recipe, found);
-  refer(at('service'), service, 'service');
-  if (!found.wasRead(at('kind'))) return;
-  const other = kind === 'majority' ? 'primary' : 'majority';
-  for (const key of onlyFor[other].filter((one) => database[one] !== null && database[one] !== false))
-    found.refuse(at(key), [
-      `\`${key}\` is only for databases of the kind \`${other}\`.`,
+  const checkReference = referrer(recipe, findings);
+  checkReference(at('service'), service, 'service');
+  if (!findings.wasRead(at('kind'))) return;
+  const otherKind = kind === 'majority' ? 'primary' : 'majority';
+  for (const key of keysOnlyForKind[otherKind].filter((one) => database[one] !== null && database[one] !== false))
+    findings.refuse(at(key), [
+      `\`${key}\` is only for databases of the kind \`${otherKind}\`.`,
       'Remove it, or change `kind`.',
     ]);
   if (kind === 'majority') return;
 
   const needs = promotedBy?.needs ?? null;
-  refer(at('promotedBy', 'needs'), needs, 'database');
+  checkReference(at('promotedBy', 'needs'), needs, 'database');
   if (databases.some((one) => one.id === needs && one.kind === 'primary'))
-    found.refuse(at('promotedBy', 'needs'), [
+    findings.refuse(at('promotedBy', 'needs'), [
       `"${needs}" has no quorum that a promotion could need.`,
       'Name a database of the kind `majority`.',
     ]);
-  refer(at('promote'), promote, 'action');
+  checkReference(at('promote'), promote, 'action');
   if (promote !== null && promotedBy !== null)
-    found.refuse(at('promote'), [
+    findings.refuse(at('promote'), [
       '`promote` is for databases that a person promotes, but this one has `promotedBy`.',
       'Remove one of them.',
     ]);
   if (
-    actions.some((action) => action.id === promote && action.on === 'lab' && found.wasRead(['actions', promote, 'on']))
+    actions.some(
+      (action) => action.id === promote && action.on === 'lab' && findings.wasRead(['actions', promote, 'on']),
+    )
   )
-    found.refuse(at('promote'), [`The action "${promote}" has no node that it could promote.`, 'Give it `on: node`.']);
-  checkHold(database, found);
+    findings.refuse(at('promote'), [
+      `The action "${promote}" has no node that it could promote.`,
+      'Give it `on: node`.',
+    ]);
+  checkHold(database, findings);
 }
 
-function checkHold(database: FileDatabase, found: Findings): void {
+function checkHold(database: FileDatabase, findings: Findings): void {
   const keys = ['holdWrites', 'releaseWrites', 'promote'] as const;
   const given = keys.slice(0, 2).find((key) => database[key] !== null);
   const missing = keys.find((key) => database[key] === null);
   if (given === undefined || missing === undefined) return;
-  found.refuse(
+  findings.refuse(
     ['databases', database.id, given],
     [`\`${given}\` needs \`${missing}\`.`, 'Add that key, or remove this one.'],
   );
 }
 
-/** Where the steps of each list can run. Other lists allow all. */
-const places: Readonly<Record<string, readonly [allowed: readonly FileStep['on'][], why: string]>> = {
+/** The values of `on` that each list of steps allows, with the reason. Other lists allow all values. */
+const allowedTargets: Readonly<Record<string, readonly [allowed: readonly FileStep['on'][], why: string]>> = {
   prepare: [['node'], 'there may be no cluster yet'],
   bootstrap: [['node', 'peer', 'leader'], 'each step runs on all founders anyway'],
   forget: [['peer', 'leader', 'others', 'all'], 'the node is gone by then'],
@@ -145,30 +165,33 @@ function checkSteps(
   path: Path,
   settings: readonly Parameter[],
   recipe: RecipeFile,
-  found: Findings,
+  findings: Findings,
 ): void {
-  const [allowed, why] = places[path.join('.')] ?? [];
+  const [allowed, why] = allowedTargets[path.join('.')] ?? [];
   const main = recipe.databases.length === 0 ? null : mainDatabase(recipe);
   for (const [index, { on, save }] of steps.entries()) {
     const at = (key: string) => [...path, index, key];
     if (allowed?.includes(on) === false)
-      found.refuse(at('on'), [
+      findings.refuse(at('on'), [
         `A step of \`${path[0]}\` cannot run \`on: ${on}\`: ${why}.`,
         `Use ${allowed.map((one) => `\`on: ${one}\``).join(' or ')}.`,
       ]);
     else if (on === 'leader' && main?.leaderless === true)
-      found.refuse(at('on'), [`The database "${main.id}" has no leader.`, 'Use `on: peer`.']);
-    const misplaced = whyNoCheck(steps, index, path);
-    if (misplaced !== null) found.refuse(at('check'), misplaced);
+      findings.refuse(at('on'), [`The database "${main.id}" has no leader.`, 'Use `on: peer`.']);
+    const misplaced = findCheckStepError(steps, index, path);
+    if (misplaced !== null) findings.refuse(at('check'), misplaced);
     if (save === null) continue;
-    refuseTaken(save, at('save'), settings, found);
+    refuseTaken(save, at('save'), settings, findings);
     if (on === 'others' || on === 'all')
-      found.refuse(at('save'), ['This step runs on several nodes, so it has no single output.', 'Use `on: peer`.']);
+      findings.refuse(at('save'), ['This step runs on several nodes, so it has no single output.', 'Use `on: peer`.']);
   }
 }
 
-/** Checks run apart from the other steps of their list, and before them. */
-function whyNoCheck(steps: readonly FileStep[], index: number, [list]: Path): Finding | null {
+/**
+ * Returns why a step cannot be a check (`check: true`), or null if it can. Checks run separately from the other steps
+ * of their list, and before them.
+ */
+function findCheckStepError(steps: readonly FileStep[], index: number, [list]: Path): Finding | null {
   const step = steps[index];
   if (step?.check !== true) return null;
   if (list !== 'join' && list !== 'recoverQuorum' && list !== 'upgrade')
@@ -181,97 +204,120 @@ function whyNoCheck(steps: readonly FileStep[], index: number, [list]: Path): Fi
   return null;
 }
 
-function checkAction(action: FileAction, recipe: RecipeFile, found: Findings): void {
+function checkAction(action: FileAction, recipe: RecipeFile, findings: Findings): void {
   const { id, on, repairs, settings } = action;
   const at = (...keys: Path) => ['actions', id, ...keys];
-  if (ownActions.includes(id)) found.refuse(at(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
-  checkNames(settings, at('settings'), recipe.settings, found);
-  checkSteps(action.steps, at('steps'), [...recipe.settings, ...settings], recipe, found);
-  referrer(recipe, found)(at('needs'), action.needs, 'database');
+  if (reservedActionIds.includes(id))
+    findings.refuse(at(), [`Quorate adds the action "${id}" itself.`, 'Choose another id.']);
+  checkNames(settings, at('settings'), recipe.settings, findings);
+  checkSteps(action.steps, at('steps'), [...recipe.settings, ...settings], recipe, findings);
+  referrer(recipe, findings)(at('needs'), action.needs, 'database');
   for (const key of ['whichNode', 'repairs'] as const)
-    if (action[key] !== null && on === 'lab' && found.wasRead(at('on')))
-      found.refuse(at(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
-  if (action.effect?.endsWith(' node') === true && on === 'lab' && found.wasRead(at('on')))
-    found.refuse(at('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
-  if (repairs === 'quorum' && recipe.databases.every(({ kind }) => kind === 'primary') && found.wasRead(['databases']))
-    found.refuse(at('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
+    if (action[key] !== null && on === 'lab' && findings.wasRead(at('on')))
+      findings.refuse(at(key), [`\`${key}\` is only for actions on a node.`, 'Remove it, or write `on: node`.']);
+  if (action.effect?.endsWith(' node') === true && on === 'lab' && findings.wasRead(at('on')))
+    findings.refuse(at('effect'), [`\`${action.effect}\` is only for actions on a node.`, 'Write `on: node`.']);
+  if (
+    repairs === 'quorum' &&
+    recipe.databases.every(({ kind }) => kind === 'primary') &&
+    findings.wasRead(['databases'])
+  )
+    findings.refuse(at('repairs'), ['The recipe has no database with a quorum.', 'Remove it.']);
   const first = recipe.actions.find((one) => one.repairs === repairs);
   if (repairs !== null && first !== action)
-    found.refuse(at('repairs'), [
+    findings.refuse(at('repairs'), [
       `The action "${shown(first?.id ?? '')}" is this repair already.`,
       'Remove one of them.',
     ]);
   if (action.onlyReads && (action.effect ?? 'none') !== 'none')
-    found.refuse(at('onlyReads'), ['An action with this `effect` does not only read.', 'Remove one of the two keys.']);
+    findings.refuse(at('onlyReads'), [
+      'An action with this `effect` does not only read.',
+      'Remove one of the two keys.',
+    ]);
   if (action.onlyReads && action.loses !== null)
-    found.refuse(at('onlyReads'), ['An action that `loses` data does not only read.', 'Remove one of the two keys.']);
+    findings.refuse(at('onlyReads'), [
+      'An action that `loses` data does not only read.',
+      'Remove one of the two keys.',
+    ]);
 }
 
-/** What a key adds must not exist already. */
+/**
+ * Checks `upgrade`, `recoverQuorum` and `writtenBy`: the actions and settings that they add must not exist already, and
+ * their prerequisites must be met.
+ */
 function checkOperations(
   { upgrade, recoverQuorum, databases, actions, settings, join }: RecipeFile,
-  found: Findings,
+  findings: Findings,
 ): void {
   const added = [
     [upgrade !== null, 'upgrade', upgradeId, 'version'],
     [recoverQuorum !== null, 'recoverQuorum', recoverQuorumId, null],
     [databases.some(({ writtenBy }) => writtenBy !== null), 'writtenBy', null, diskFaultsKey],
   ] as const;
-  for (const [, key, action, setting] of added.filter(([isThere]) => isThere)) {
+  for (const [, key, action, setting] of added.filter(([isUsed]) => isUsed)) {
     if (action !== null && actions.some(({ id }) => id === action))
-      found.refuse(['actions', action], [`\`${key}\` adds the action "${action}" itself.`, 'Choose another id.']);
+      findings.refuse(['actions', action], [`\`${key}\` adds the action "${action}" itself.`, 'Choose another id.']);
     if (setting !== null && settings.some((one) => one.key === setting))
-      found.refuse(['settings', setting], [`\`${key}\` adds the setting "${setting}" itself.`, 'Choose another name.']);
+      findings.refuse(
+        ['settings', setting],
+        [`\`${key}\` adds the setting "${setting}" itself.`, 'Choose another name.'],
+      );
   }
   for (const { id } of databases.filter(({ data, writtenBy }) => data === null && writtenBy !== null))
-    found.refuse(
+    findings.refuse(
       ['databases', id, 'writtenBy'],
       ['`writtenBy` needs the folder that the program writes.', 'Add `data`.'],
     );
   if (recoverQuorum === null) return;
-  if (databases.every(({ kind }) => kind === 'primary') && found.wasRead(['databases']))
-    found.refuse(['recoverQuorum'], ['The recipe has no database with a quorum.', 'Remove it.']);
-  if (join.length === 0 && found.wasRead(['join']))
-    found.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
+  if (databases.every(({ kind }) => kind === 'primary') && findings.wasRead(['databases']))
+    findings.refuse(['recoverQuorum'], ['The recipe has no database with a quorum.', 'Remove it.']);
+  if (join.length === 0 && findings.wasRead(['join']))
+    findings.refuse(['recoverQuorum'], ['Without `join`, the lab could never get its members back.', 'Add `join`.']);
 }
 
-function checkMembers(recipe: RecipeFile, found: Findings): void {
-  if (recipe.join.length > 0 || !found.wasRead(['join'])) return;
+function checkMembers(recipe: RecipeFile, findings: Findings): void {
+  if (recipe.join.length > 0 || !findings.wasRead(['join'])) return;
   if (recipe.founders === 'first')
-    found.refuse(
+    findings.refuse(
       ['founders'],
       ['Without `join`, the other nodes would never become members.', 'Add `join`, or write `founders: all`.'],
     );
   for (const key of ['leave', 'forget'] as const)
     if (recipe[key].length > 0)
-      found.refuse([key], [`\`${key}\` would never run: without \`join\`, the size of a lab is fixed.`, 'Add `join`.']);
+      findings.refuse(
+        [key],
+        [`\`${key}\` would never run: without \`join\`, the size of a lab is fixed.`, 'Add `join`.'],
+      );
 }
 
-function checkCanary(recipe: RecipeFile, found: Findings): void {
+function checkCanary(recipe: RecipeFile, findings: Findings): void {
   const { canary, databases } = recipe;
   if (canary === null || databases.length === 0) return;
-  referrer(recipe, found)(['canary', 'database'], canary.database, 'database');
-  const written = databases.find(({ id }) => id === canary.database);
-  if (written?.service === null && written.kill === null && found.wasRead(['services']))
-    found.refuse(
-      ['databases', written.id],
+  referrer(recipe, findings)(['canary', 'database'], canary.database, 'database');
+  const canaryDatabase = databases.find(({ id }) => id === canary.database);
+  if (canaryDatabase?.service === null && canaryDatabase.kill === null && findings.wasRead(['services']))
+    findings.refuse(
+      ['databases', canaryDatabase.id],
       [
-        `Drills cannot kill the server of "${written.id}".`,
+        `Drills cannot kill the server of "${canaryDatabase.id}".`,
         'Add `service` with the name of its service, or a script `kill`.',
       ],
     );
 }
 
-/** Nodes have no capabilities, so even root cannot become another user without one. */
-function checkUsers(recipe: RecipeFile, found: Findings): void {
+/**
+ * Checks that a recipe which runs scripts or services as another user declares the privilege for it. Nodes have no
+ * capabilities by default, so even root cannot switch users.
+ */
+function checkUsers(recipe: RecipeFile, findings: Findings): void {
   const has = (name: string) => recipe.needs.some(({ need }) => need === name);
-  if (has('other-users') || !found.wasRead(['needs'])) return;
-  const others = scriptsOf(recipe).filter(({ user }) => user !== null);
-  const service = others.find(({ path }) => path[0] === 'services');
-  const first = service ?? (has('become-users') ? undefined : others[0]);
+  if (has('other-users') || !findings.wasRead(['needs'])) return;
+  const nonRootScripts = scriptsOf(recipe).filter(({ user }) => user !== null);
+  const service = nonRootScripts.find(({ path }) => path[0] === 'services');
+  const first = service ?? (has('become-users') ? undefined : nonRootScripts[0]);
   if (first === undefined) return;
   const need = service === undefined ? 'become-users' : 'other-users';
-  found.refuse(
+  findings.refuse(
     [...first.path.slice(0, -1), 'user'],
     [
       `To ${service === undefined ? 'run a script' : 'start and stop a service'} as "${shown(first.user ?? '')}", the nodes need the privilege \`${need}\`.`,
@@ -280,19 +326,19 @@ function checkUsers(recipe: RecipeFile, found: Findings): void {
   );
 }
 
-function checkPortsAndLogs(recipe: RecipeFile, found: Findings): void {
+function checkPortsAndLogs(recipe: RecipeFile, findings: Findings): void {
   const { ports, connect, settings, logs, services } = recipe;
   for (const { port } of ports.filter((one) => one.port > 65535))
-    found.refuse(['ports'], [`${port} is not a port.`, 'Use a number up to 65535.']);
+    findings.refuse(['ports'], [`${port} is not a port.`, 'Use a number up to 65535.']);
   for (const [index, { port }] of connect.entries()) {
     if (typeof port === 'number') continue;
     const path = ['connect', index, 'port'];
-    referrer(recipe, found)(path, port, 'setting');
+    referrer(recipe, findings)(path, port, 'setting');
     if (settings.some(({ key, type }) => key === port && type !== 'integer'))
-      found.refuse(path, [`The setting "${port}" is not a number.`, 'Give it `type: integer`.']);
+      findings.refuse(path, [`The setting "${port}" is not a number.`, 'Give it `type: integer`.']);
   }
   for (const { name } of logs.filter((log) => services.some((service) => service.name === log.name)))
-    found.refuse(
+    findings.refuse(
       ['logs', name],
       [`The output of the service "${name}" is a log with this name already.`, 'Choose another name.'],
     );
