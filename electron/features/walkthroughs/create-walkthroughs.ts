@@ -14,16 +14,19 @@ import { WalkthroughFiles } from './storage/walkthrough-files.ts';
 import { Walkthroughs } from './walkthroughs.ts';
 import type { Catalogue } from '../../core/recipes/catalogue.ts';
 
-/** The walkthroughs of a workbench. Their progress is stored beside the history of drills. */
-export function createWalkthroughs(parts: {
+/**
+ * Creates the walkthrough service of a workbench. Progress and uploaded walkthrough files are stored in Quorate's state
+ * directory, beside the history of drills.
+ */
+export function createWalkthroughs(dependencies: {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly engine: LabListing & NodeAccess;
   readonly labs: Labs;
   readonly recipes: Catalogue;
   readonly terminals: LabShells;
 }): Walkthroughs {
-  const { labs, recipes } = parts;
-  const requestOf = async (lab: string) => {
+  const { labs, recipes } = dependencies;
+  const findLabRequest = async (lab: string) => {
     try {
       return labelledRequest(lab, await labs.find(lab));
     } catch (error) {
@@ -33,6 +36,12 @@ export function createWalkthroughs(parts: {
   };
   const folder = stateFolder(thisHost());
   const progress = new ProgressStore(join(folder, 'walkthroughs.json'));
-  const kept = new FileStore(join(folder, 'walkthroughs'));
-  return new Walkthroughs({ ...parts, files: new WalkthroughFiles(recipes), kept, progress, requestOf });
+  const fileStore = new FileStore(join(folder, 'walkthroughs'));
+  return new Walkthroughs({
+    ...dependencies,
+    files: new WalkthroughFiles(recipes),
+    kept: fileStore,
+    progress,
+    requestOf: findLabRequest,
+  });
 }

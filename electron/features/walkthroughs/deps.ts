@@ -7,13 +7,14 @@ import type { WalkthroughFiles } from './storage/walkthrough-files.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 import type { Catalogue } from '../../core/recipes/catalogue.ts';
 
+/** The dependencies of the walkthrough service, `Walkthroughs`. */
 export interface WalkthroughsDeps extends Omit<SessionDeps, 'keep'> {
   readonly engine: Pick<Engine, 'exec' | 'list' | 'copyEndFrom'>;
   readonly files: WalkthroughFiles;
-  /** Files that are kept for the user. */
+  /** The store for walkthrough files that the user has uploaded or recorded. */
   readonly kept: FileStore;
   readonly progress: ProgressStore;
   readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
-  /** What a lab was deployed with; null if there is no such lab. */
+  /** Returns the request with which a lab was deployed, or null if there is no such lab. */
   readonly requestOf: (lab: string) => Promise<LabRequest | null>;
 }

@@ -4,7 +4,8 @@ import { knownRecipeOf, type Catalogue } from '../../core/recipes/catalogue.ts';
 import type { Recipe } from '../../core/recipes/recipe.ts';
 
 /**
- * The recipe that a walkthrough deploys: the version in the folder that it names, or what a new lab of this name gets.
+ * Finds the recipe that a walkthrough deploys. If the walkthrough names a recipe folder, it is that version; otherwise
+ * it is the one that any new lab of this recipe gets. Returns undefined if it is unknown.
  */
 export function neededRecipe(
   recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>,

@@ -8,12 +8,13 @@ import { StepNodes } from './session/step-nodes.ts';
 import { tasksOf } from './tasks.ts';
 import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
 
-/** Something that is wrong with a walkthrough and shows only on a real lab. */
+/** A defect of a walkthrough that only shows when it is run on a real lab, with its line in the file. */
 export interface RunFault {
   readonly line: number;
   readonly message: string;
 }
 
+/** The result of running one step of a walkthrough, with the numbers of its commands and checks. */
 export interface StepReport {
   readonly step: string;
   readonly commands: number;
@@ -26,20 +27,20 @@ export interface RunOptions {
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   readonly engine: Pick<Engine, 'exec' | 'list'>;
   readonly signal: AbortSignal;
-  /** Name of the new lab; the default is a free one. */
+  /** The name of the new lab. By default, an unused name is chosen. */
   readonly lab?: string;
-  /** Keeps the lab at the end. */
+  /** Whether to keep the lab at the end instead of destroying it. */
   readonly keep?: boolean;
-  /** Called with what is being done, e.g. `node-1$ microovn cluster list`. */
+  /** Called with a line about the current activity, e.g. `node-1$ microovn cluster list`. */
   readonly onProgress: (line: string) => void;
   readonly onStep: (report: StepReport) => void;
 }
 
 /**
- * Plays a whole walkthrough on a lab of its own: every command, solution and check. Each check must be open before the
- * commands of its task, and done after them. Stops after the first step with a fault, because the next ones depend on
- * it. Removes the lab at the end.
- * @throws LabError if the lab cannot be deployed, 'cancelled'
+ * Tests a walkthrough by running all its commands, solutions and checks on a new lab. Each check must be unmet before
+ * the commands of its task, and met after them. It stops after the first step with a fault, because later steps depend
+ * on it, and destroys the lab at the end.
+ * @throws LabError if the lab cannot be deployed, or 'cancelled'
  */
 export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptions): Promise<readonly StepReport[]> {
   const { client, engine, signal, onProgress } = options;
@@ -53,9 +54,9 @@ export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptio
     const shell = new LabShell(lab, { client, engine });
     const reports: StepReport[] = [];
     const nodes = new StepNodes({ client, lab }, walkthrough);
-    for (const [index, written] of walkthrough.steps.entries()) {
+    for (const [index, originalStep] of walkthrough.steps.entries()) {
       await nodes.find(index, signal);
-      const report = await playStep(nodes.walkthrough.steps[index] ?? written, shell, options);
+      const report = await playStep(nodes.walkthrough.steps[index] ?? originalStep, shell, options);
       reports.push(report);
       options.onStep(report);
       if (report.faults.length > 0) break;
@@ -68,7 +69,7 @@ export async function runWalkthrough(walkthrough: Walkthrough, options: RunOptio
 
 async function playStep(step: WalkthroughStep, shell: LabShell, options: RunOptions): Promise<StepReport> {
   const { client, signal, onProgress } = options;
-  const began = performance.now();
+  const startedAt = performance.now();
   const tasks = tasksOf(step.blocks);
   const faults: RunFault[] = [];
   const run = (command: CommandBlock) => {
@@ -77,19 +78,19 @@ async function playStep(step: WalkthroughStep, shell: LabShell, options: RunOpti
   };
   for (const task of tasks) {
     const result = await playTask(task, { shell, client, signal, run });
-    faults.push(...faultsOf(result));
+    faults.push(...describeFaults(result));
     if (faults.length > 0) break;
   }
   return {
     step: step.title,
     commands: tasks.flatMap(({ commands }) => commands).length,
     checks: tasks.flatMap(({ checks }) => checks).length,
-    seconds: Math.round((performance.now() - began) / 100) / 10,
+    seconds: Math.round((performance.now() - startedAt) / 100) / 10,
     faults,
   };
 }
 
-function faultsOf({ failed, faults }: TaskResult): readonly RunFault[] {
+function describeFaults({ failed, faults }: TaskResult): readonly RunFault[] {
   return [
     ...failed.map(({ command, result }) => ({
       line: command.line,
@@ -107,14 +108,14 @@ function faultsOf({ failed, faults }: TaskResult): readonly RunFault[] {
   ];
 }
 
-/** Not cancelled by Ctrl-C, since it cleans up. */
+/** Destroys the lab. This is cleanup, so Ctrl-C does not cancel it. */
 async function destroy(client: RunOptions['client'], lab: string, onProgress: (line: string) => void): Promise<void> {
   onProgress(`removing ${lab}`);
   try {
     const { runId } = await client.call('lab.destroy', { lab });
     await waitForRun(client, runId, new AbortController().signal);
   } catch (error) {
-    // The deploy removed it, because it was cancelled.
+    // An unknown lab is no error: a cancelled deployment has already removed it.
     if (!(error instanceof LabError) || error.code !== 'input/unknown') throw error;
   }
 }

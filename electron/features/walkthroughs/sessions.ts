@@ -8,19 +8,22 @@ import { Session } from './session/session.ts';
 import type { Progress } from './storage/progress-store.ts';
 import { currentProgress } from './storage/shipped-progress.ts';
 
-/** The open walkthroughs, at most one in each lab. Each follows its file, and ends with its lab. */
+/**
+ * The registry of open walkthroughs (sessions), at most one per lab. A session reloads when its file changes, and
+ * closes when its lab is destroyed.
+ */
 export class Sessions {
   readonly #byLab = new Map<string, Session>();
-  /** By lab: ends the watch of the session's file. */
+  /** By lab: the function that stops watching the session's file. */
   readonly #unwatch = new Map<string, () => void>();
-  readonly #followers = new Set<{ readonly lab: string; readonly follow: (session: Session | null) => void }>();
-  /** Labs of sessions that were in the list of labs. */
-  readonly #existing = new Set<string>();
+  readonly #listeners = new Set<{ readonly lab: string; readonly follow: (session: Session | null) => void }>();
+  /** The labs of sessions that have appeared in the list of labs. Only these can be detected as destroyed. */
+  readonly #seenLabs = new Set<string>();
   #unwatchLabs: (() => void) | null = null;
 
   constructor(private readonly deps: WalkthroughsDeps) {}
 
-  /** The session of a lab, if it is open. */
+  /** Returns the session of a lab, if one is open. */
   of(lab: string): Session | undefined {
     return this.#byLab.get(lab);
   }
@@ -30,7 +33,10 @@ export class Sessions {
     for (const lab of [...this.#byLab.keys()]) this.close(lab);
   }
 
-  /** The walkthrough of a lab, or null, then each new view. Returns a function that stops this. */
+  /**
+   * Calls `onView` with the view of a lab's walkthrough, or null if it has none, and again after each change. Returns a
+   * function that unsubscribes.
+   */
   watch(lab: string, onView: (view: WalkthroughView | null) => void): () => void {
     let unwatch = () => {};
     let isOpen = true;
@@ -41,16 +47,19 @@ export class Sessions {
       if (session === null) onView(null);
     };
     const listener = { lab, follow };
-    this.#followers.add(listener);
+    this.#listeners.add(listener);
     void this.#restore(lab).then(follow, () => follow(null));
     return () => {
       isOpen = false;
-      this.#followers.delete(listener);
+      this.#listeners.delete(listener);
       unwatch();
     };
   }
 
-  /** @param confirmed conditions whose commands the user has confirmed, if the file is not part of Quorate */
+  /**
+   * Opens a session in a lab, replacing any other there. Returns null if the file has errors.
+   * @param confirmed the conditions whose commands the user has confirmed, for a file that is not shipped with Quorate
+   */
   open(
     name: string,
     lab: string,
@@ -74,61 +83,69 @@ export class Sessions {
       },
     );
     this.#byLab.set(lab, session);
-    // Shipped files do not change while Quorate runs, except for their authors.
+    // Reload the session when its file changes. Shipped files only change while their authors edit them.
     this.#unwatch.set(
       lab,
-      this.deps.files.watch(name, (read) => {
-        const changed = withinRights(read, confirmed);
+      this.deps.files.watch(name, (changedFile) => {
+        const changed = withinRights(changedFile, confirmed);
         session.replace(changed.walkthrough, changed.problems);
       }),
     );
-    this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (labs) => this.#endGone(labs.map((one) => one.name)));
+    this.#unwatchLabs ??= this.deps.client.subscribe('labs', {}, (labs) =>
+      this.#closeDestroyed(labs.map((one) => one.name)),
+    );
     this.#notify(lab, session);
     return session;
   }
 
-  /** Ends the walkthroughs of labs that were destroyed. A jump can destroy a lab and deploy it again. */
-  #endGone(labs: readonly string[]): void {
+  /**
+   * Closes the sessions whose labs were destroyed. A busy session stays open, because a jump to another step can
+   * destroy its lab and deploy it again.
+   */
+  #closeDestroyed(labs: readonly string[]): void {
     for (const [lab, session] of this.#byLab) {
-      if (labs.includes(lab)) this.#existing.add(lab);
-      else if (this.#existing.has(lab) && !session.isWorking) this.close(lab);
+      if (labs.includes(lab)) this.#seenLabs.add(lab);
+      else if (this.#seenLabs.has(lab) && !session.isWorking) this.close(lab);
     }
   }
 
-  /** @throws LabError 'input/unknown' if the lab has no walkthrough */
+  /**
+   * Returns the session of a lab, restoring it if necessary.
+   * @throws LabError 'input/unknown' if the lab has no walkthrough
+   */
   async find(lab: string): Promise<Session> {
     const session = await this.#restore(lab);
     if (session !== null) return session;
     throw new LabError('input/unknown', `${lab} has no walkthrough.`, { field: 'lab', fix: 'Start one first.' });
   }
 
-  /** The session of a lab. After a restart of Quorate it is created again from the stored progress. */
+  /** Returns the session of a lab, or null. After a restart of Quorate, it is recreated from the stored progress. */
   async #restore(lab: string): Promise<Session | null> {
-    const open = this.#byLab.get(lab);
-    if (open !== undefined) return open;
-    const found = Object.entries(await this.deps.progress.all()).find(([, progress]) => progress.lab === lab);
-    if (found === undefined) return null;
-    const [name, progress] = found;
+    const existing = this.#byLab.get(lab);
+    if (existing !== undefined) return existing;
+    const entry = Object.entries(await this.deps.progress.all()).find(([, progress]) => progress.lab === lab);
+    if (entry === undefined) return null;
+    const [name, progress] = entry;
     const file = await this.deps.files.read(name);
     const request = await this.deps.requestOf(lab);
     const isSuitable = request !== null && file.walkthrough !== null && fits(file.walkthrough, request);
-    // Somebody else may have asked meanwhile.
+    // A concurrent call may have restored the session in the meantime.
     return this.#byLab.get(lab) ?? (isSuitable ? this.open(name, lab, file, progress, progress.confirmed ?? []) : null);
   }
 
   close(lab: string): void {
     this.#unwatch.get(lab)?.();
     this.#unwatch.delete(lab);
-    this.#existing.delete(lab);
+    this.#seenLabs.delete(lab);
     this.#byLab.get(lab)?.close();
     if (this.#byLab.delete(lab)) this.#notify(lab, null);
   }
 
   #notify(lab: string, session: Session | null): void {
-    for (const follower of this.#followers) if (follower.lab === lab) follower.follow(session);
+    for (const follower of this.#listeners) if (follower.lab === lab) follower.follow(session);
   }
 }
 
-/** Whether a lab is one of those that the walkthrough uses. */
+/** Whether a lab with this request is suitable as one of the labs that the walkthrough uses. */
 export const fits = (walkthrough: Walkthrough, request: LabRequest): boolean =>
   labsOf(walkthrough).some((needs) => whyUnfit(needs, request) === null);

@@ -8,22 +8,22 @@ import { waitForRun } from '../../lib/rpc/wait-for-run.ts';
 import { fits, type Sessions } from './sessions.ts';
 import { checksOf } from './tasks.ts';
 
-interface Starting {
+interface StartContext {
   readonly deps: WalkthroughsDeps;
   readonly sessions: Sessions;
-  /** Aborted when Quorate ends. */
+  /** Aborted when Quorate exits. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Opens a walkthrough in the lab that is asked for, in the one where it was left, or in a new one.
- * @throws LabError 'input/*' if the walkthrough has mistakes, is not confirmed, or does not fit the lab
+ * Opens a walkthrough in the requested lab, or else in the lab where the user left it, or else in a newly deployed one.
+ * @throws LabError 'input/*' if the walkthrough has validation errors, is not confirmed, or does not suit the lab
  */
 export async function startWalkthrough(
   { name, lab, confirmed, hostRights }: CallInput<'walkthrough.start'>,
-  starting: Starting,
+  context: StartContext,
 ): Promise<CallOutput<'walkthrough.start'>> {
-  const { deps, sessions } = starting;
+  const { deps, sessions } = context;
   const file = await deps.files.read(name);
   const { walkthrough, problems } = file;
   if (walkthrough === null) {
@@ -35,48 +35,56 @@ export async function startWalkthrough(
       field: 'confirmed',
       fix: 'Look at the commands that it runs, then confirm.',
     });
-  const before = (await deps.progress.all())[name] ?? null;
-  const used = lab ?? before?.lab ?? null;
-  const request = used === null ? null : await deps.requestOf(used);
-  const isOwn = request !== null && used === before?.lab && fits(walkthrough, request);
-  const why = request === null ? 'it does not exist' : isOwn ? null : whyUnfit(walkthrough.needs, request);
-  if (lab !== undefined && why !== null)
-    throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${why}.`, { field: 'lab' });
+  const storedProgress = (await deps.progress.all())[name] ?? null;
+  const candidateLab = lab ?? storedProgress?.lab ?? null;
+  const request = candidateLab === null ? null : await deps.requestOf(candidateLab);
+  const isPreviousLab = request !== null && candidateLab === storedProgress?.lab && fits(walkthrough, request);
+  const unfitReason =
+    request === null ? 'it does not exist' : isPreviousLab ? null : whyUnfit(walkthrough.needs, request);
+  if (lab !== undefined && unfitReason !== null)
+    throw new LabError('input/invalid', `${lab} cannot be used for this walkthrough: ${unfitReason}.`, {
+      field: 'lab',
+    });
   if (hostRights !== true) refuseHostRights(file, lab === undefined ? null : request);
   const { client } = deps;
-  const deploy = why === null ? null : await client.call('lab.deploy', walkthrough.needs);
-  const place = deploy?.lab ?? used ?? '';
-  const progress = deploy === null && before?.lab === place ? before : null;
-  const open = sessions.of(place);
-  // A new session would lose the saved values, and what the open one is doing. A file of the user can have new commands
-  // to confirm.
-  if (progress !== null && open?.name === name && (file.shipped || open.isWorking)) return { lab: place, runId: null };
-  const session = sessions.open(name, place, file, progress, [
-    ...conditionsOf(walkthrough),
+  const deploy = unfitReason === null ? null : await client.call('lab.deploy', walkthrough.needs);
+  const targetLab = deploy?.lab ?? candidateLab ?? '';
+  const progress = deploy === null && storedProgress?.lab === targetLab ? storedProgress : null;
+  const openSession = sessions.of(targetLab);
+  // Keep a session that is already open, because a new one would lose its saved values and its work in progress. Only
+  // an idle session of a user's file is reopened, since that file can have new commands to confirm.
+  if (progress !== null && openSession?.name === name && (file.shipped || openSession.isWorking))
+    return { lab: targetLab, runId: null };
+  const session = sessions.open(name, targetLab, file, progress, [
+    ...listConditions(walkthrough),
     ...(hostRights === true ? [hostRightsMark] : []),
   ]);
   if (session === null) throw new LabError('internal', 'The walkthrough could not be opened.');
   if (progress === null) {
     session.show(0);
-    void begin(session, deploy?.runId ?? null, starting);
+    void prepareFirstStep(session, deploy?.runId ?? null, context);
   }
-  return { lab: place, runId: deploy?.runId ?? null };
+  return { lab: targetLab, runId: deploy?.runId ?? null };
 }
 
-/** Waits until a new lab is deployed, and saves it, so that the learner can return to the start. */
-async function begin(session: Session, runId: string | null, { deps, sessions, signal }: Starting): Promise<void> {
+/** Waits until a new lab is deployed, and takes a snapshot so that the learner can return to the first step. */
+async function prepareFirstStep(
+  session: Session,
+  runId: string | null,
+  { deps, sessions, signal }: StartContext,
+): Promise<void> {
   try {
-    await session.work('deploy', async (say) => {
-      say(`Deploying ${session.lab}`, runId ?? undefined);
+    await session.work('deploy', async (reportProgress) => {
+      reportProgress(`Deploying ${session.lab}`, runId ?? undefined);
       if (runId !== null) await waitForRun(deps.client, runId, signal);
-      say('Saving the start of step 1');
+      reportProgress('Saving the start of step 1');
       await session.snapshots.take(0, signal);
     });
   } catch {
-    // The session shows the error. If the lab was removed, its walkthrough ends.
+    // The session shows the error itself. If the failed deployment removed the lab, close the session.
     if ((await deps.requestOf(session.lab).catch(() => undefined)) === null) sessions.close(session.lab);
   }
 }
 
-const conditionsOf = ({ steps }: Walkthrough): readonly string[] =>
+const listConditions = ({ steps }: Walkthrough): readonly string[] =>
   steps.flatMap(({ blocks }) => checksOf(blocks).map(({ condition }) => condition));

@@ -1,63 +1,73 @@
-/** `$name` and `${name}` in a shell command, but not `\$name`, `$1` or `$(…)`. */
-const variable = /(?<!\\)\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
+/** Matches `$name` and `${name}` in a shell command, but not `\$name`, `$1` or `$(…)`. */
+const variablePattern = /(?<!\\)\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/g;
 
-/** One word in which no character means anything to a shell. OVSDB's tools print such words in double quotes. */
+/**
+ * Matches a single word without shell metacharacters. It may be in double quotes, as OVSDB's tools print such words.
+ */
 const plainWord = /^("?)[\w@%+=:,./-]+\1$/;
 
-/** Names of the variables that a command uses. */
+/** Returns the names of the shell variables that a command uses. */
 export function variablesIn(text: string): ReadonlySet<string> {
-  return new Set([...text.matchAll(variable)].flatMap(([, braced, plain]) => braced ?? plain ?? []));
+  return new Set([...text.matchAll(variablePattern)].flatMap(([, braced, plain]) => braced ?? plain ?? []));
 }
 
 /**
- * Fills in the values that are plain words. Every other value stays a variable for the shell, which never reads it as a
- * command. Unknown variables are left to the shell, too.
+ * Substitutes the saved values of a walkthrough into a shell command, if they are plain words. Any other value stays a
+ * variable, so that the shell expands it and never interprets it as a command. Unknown variables are left to the shell
+ * too.
  */
 export function fillIn(text: string, values: ReadonlyMap<string, string>): string {
-  return replace(text, (name, whole, before) => {
+  return replaceVariables(text, (name, whole, before) => {
     const value = values.get(name);
     if (value === undefined) return whole;
     if (plainWord.test(value)) return value;
-    const place = placeAfter(before);
-    // The shell expands nothing in such a document, and it is only text as long as no line ends it.
-    if (place.kind === 'document') return value.includes(place.end) ? whole : value;
-    return asVariable(whole, place);
+    const quoting = getQuotingAtEnd(before);
+    // The shell expands nothing in a quoted here-document, so insert the value there, unless it contains the delimiter
+    // and could end the document.
+    if (quoting.kind === 'document') return value.includes(quoting.end) ? whole : value;
+    return asVariable(whole, quoting);
   });
 }
 
-/** The command as it has to be typed in a shell that has these variables. */
+/**
+ * Rewrites a command for a shell in which these variables are set, so that they are expanded even within single quotes.
+ */
 export function withVariables(text: string, names: readonly string[]): string {
-  return replace(text, (name, whole, before) => (names.includes(name) ? asVariable(whole, placeAfter(before)) : whole));
+  return replaceVariables(text, (name, whole, before) =>
+    names.includes(name) ? asVariable(whole, getQuotingAtEnd(before)) : whole,
+  );
 }
 
 const asVariable = (whole: string, { kind }: Quoting) => (kind === 'single-quotes' ? `'"${whole}"'` : whole);
 
-function replace(text: string, by: (name: string, whole: string, before: string) => string): string {
-  return text.replaceAll(variable, (whole, braced: string | undefined, plain: string | undefined, at: number) =>
-    by(braced ?? plain ?? '', whole, text.slice(0, at)),
+function replaceVariables(text: string, replacer: (name: string, whole: string, before: string) => string): string {
+  return text.replaceAll(variablePattern, (whole, braced: string | undefined, plain: string | undefined, at: number) =>
+    replacer(braced ?? plain ?? '', whole, text.slice(0, at)),
   );
 }
 
-/** `document`: a here-document whose delimiter is quoted. */
+/** The quoting context at a position in a command. `document` is a here-document with a quoted delimiter, `end`. */
 type Quoting = { readonly kind: 'expanded' | 'single-quotes' } | { readonly kind: 'document'; readonly end: string };
 
 /**
- * Escaped characters, quoted texts, comments, `<<<`, the start of a here-document, and line ends. See bash(1), QUOTING.
+ * Matches the tokens that affect quoting: escaped characters, quoted strings, comments, `<<<`, the start of a
+ * here-document, and line ends. See bash(1), QUOTING.
  */
-const part = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|<<-?[ \t]*(['"\\]?)([\w-]+)['"]?|\n/g;
+const quotingToken = /\\[^]|'[^']*'?|"(?:\\[^]|[^"\\])*"?|(?<!\S)#.*|<<<|<<-?[ \t]*(['"\\]?)([\w-]+)['"]?|\n/g;
 
-/** Where the shell is at the end of this beginning of a command. */
-function placeAfter(text: string): Quoting {
-  const parts = new RegExp(part);
+/** Returns the quoting context at the end of `text`, which is the beginning of a command. */
+function getQuotingAtEnd(text: string): Quoting {
+  const tokens = new RegExp(quotingToken);
   let document: { readonly end: string; readonly isQuoted: boolean } | null = null;
-  for (let found = parts.exec(text); found !== null; found = parts.exec(text)) {
-    const [whole, quote, end] = found;
+  for (let match = tokens.exec(text); match !== null; match = tokens.exec(text)) {
+    const [whole, quote, end] = match;
     if (/^'[^']*$/.test(whole)) return { kind: 'single-quotes' };
     if (end !== undefined) document = { end, isQuoted: quote !== '' };
     if (whole !== '\n' || document === null) continue;
-    const last = new RegExp(`^\t*${document.end}\n`, 'm').exec(text.slice(parts.lastIndex));
-    if (last === null) return document.isQuoted ? { kind: 'document', end: document.end } : { kind: 'expanded' };
-    parts.lastIndex += last.index + last[0].length;
+    const delimiterLine = new RegExp(`^\t*${document.end}\n`, 'm').exec(text.slice(tokens.lastIndex));
+    if (delimiterLine === null)
+      return document.isQuoted ? { kind: 'document', end: document.end } : { kind: 'expanded' };
+    tokens.lastIndex += delimiterLine.index + delimiterLine[0].length;
     document = null;
   }
   return { kind: 'expanded' };

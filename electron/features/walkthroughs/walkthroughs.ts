@@ -10,7 +10,10 @@ import { Sessions } from './sessions.ts';
 import { startWalkthrough } from './start-walkthrough.ts';
 import { watchCards } from './watch-cards.ts';
 
-/** The walkthroughs of this user: one at a time in each lab. */
+/**
+ * The walkthrough service, which implements the `walkthrough.*` calls. A walkthrough is a guided tutorial with commands
+ * and checks; each lab can have one open at a time.
+ */
 export class Walkthroughs {
   readonly #sessions: Sessions;
   readonly #closing = new AbortController();
@@ -22,15 +25,18 @@ export class Walkthroughs {
   }
 
   /** See {@link startWalkthrough}. */
-  start(asked: CallInput<'walkthrough.start'>): Promise<CallOutput<'walkthrough.start'>> {
-    return startWalkthrough(asked, { deps: this.deps, sessions: this.#sessions, signal: this.#closing.signal });
+  start(input: CallInput<'walkthrough.start'>): Promise<CallOutput<'walkthrough.start'>> {
+    return startWalkthrough(input, { deps: this.deps, sessions: this.#sessions, signal: this.#closing.signal });
   }
 
   async show({ lab, step }: CallInput<'walkthrough.show'>): Promise<void> {
     (await this.#sessions.find(lab)).show(step);
   }
 
-  /** Only the end of Quorate interrupts it: half of a jump leaves a lab that fits no step. */
+  /**
+   * Brings the lab to the start of another step. Only Quorate's exit cancels it, because half a jump leaves a lab that
+   * matches no step.
+   */
   async jump({ lab, step }: CallInput<'walkthrough.jump'>): Promise<void> {
     await jumpTo(await this.#sessions.find(lab), step, this.deps.client, this.#closing.signal);
   }
@@ -43,7 +49,10 @@ export class Walkthroughs {
     (await this.#sessions.find(lab)).stopSolving();
   }
 
-  /** @throws LabError 'input/invalid' if it needs an output that is not known */
+  /**
+   * Returns a terminal command of the walkthrough with its variables filled in, and its node.
+   * @throws LabError 'input/invalid' if it needs the output of a command that has not run
+   */
   async fill({ lab, command: id }: CallInput<'walkthrough.fill'>): Promise<CallOutput<'walkthrough.fill'>> {
     const session = await this.#sessions.find(lab);
     await session.ready(this.#closing.signal);
@@ -57,7 +66,8 @@ export class Walkthroughs {
   }
 
   /**
-   * The view says how it went. Does nothing while it runs or once it is done: a second drill would break a second node.
+   * Runs a Quorate command of the walkthrough; the view reports the result. Does nothing if the command is running or
+   * done, because e.g. a second drill would break a second node.
    */
   async run({ lab, command: id }: CallInput<'walkthrough.run'>): Promise<void> {
     const { signal } = this.#closing;
@@ -68,7 +78,7 @@ export class Walkthroughs {
     if (command.action === null)
       throw new LabError('input/invalid', 'This command belongs in a terminal.', { field: 'command' });
     if (['running', 'done'].includes(commands.states.of(command).state)) return;
-    // While a session works, it does not end with its lab.
+    // A deployment replaces the lab, so mark the session as busy, which keeps it open while its lab is gone.
     if (command.action.verb === 'deploy')
       await session.work('deploy', async (onRun) => void (await commands.run(command, signal, { onRun })));
     else await commands.run(command, signal);
@@ -83,16 +93,16 @@ export class Walkthroughs {
   }
 
   /**
-   * A new lab has this name, so the progress in an earlier one does not apply to it. An open walkthrough has replaced
-   * its lab itself.
+   * Called when a lab with this name has been deployed. Detaches any stored progress from an earlier lab of that name,
+   * unless an open walkthrough has replaced the lab itself.
    * @returns a warning if that could not be stored, otherwise null
    */
   async deployed(lab: string): Promise<string | null> {
     if (this.#sessions.of(lab) !== undefined) return null;
     const { progress } = this.deps;
     try {
-      for (const [name, kept] of Object.entries(await progress.all()))
-        if (kept.lab === lab) await progress.keep(name, { ...kept, lab: null });
+      for (const [name, stored] of Object.entries(await progress.all()))
+        if (stored.lab === lab) await progress.keep(name, { ...stored, lab: null });
       return null;
     } catch (error) {
       return `The walkthrough of an earlier lab named ${lab} could not be ended, so it may open in the new one: ${toWireError(error).message}`;
@@ -103,7 +113,8 @@ export class Walkthroughs {
     const session = await this.#sessions.find(lab);
     const { [session.name]: progress } = await this.deps.progress.all();
     this.#sessions.close(lab);
-    // After its end, the walkthrough can have been started again in another lab.
+    // Only detach the progress if it belongs to this lab. A finished walkthrough may have been restarted in another
+    // one.
     if (progress?.lab === lab) await this.deps.progress.keep(session.name, { ...progress, lab: null });
   }
 
@@ -112,7 +123,10 @@ export class Walkthroughs {
     return this.#sessions.watch(lab, onView);
   }
 
-  /** Keeps a copy of a file that only a browser can read. @throws LabError 'input/invalid' if it is not Markdown */
+  /**
+   * Stores a copy of a walkthrough file that a browser has uploaded, and returns its name.
+   * @throws LabError 'input/invalid' if it is not Markdown
+   */
   async keepFile({ fileName, base64 }: CallInput<'walkthrough.keepFile'>): Promise<CallOutput<'walkthrough.keepFile'>> {
     return { name: await this.deps.kept.keep(fileName, Buffer.from(base64, 'base64')) };
   }
@@ -122,14 +136,14 @@ export class Walkthroughs {
   }
 
   /**
-   * All shipped walkthroughs, then again after each change of their progress or of the labs. Returns a function that
-   * stops this.
+   * Calls `onCards` with the cards of the walkthroughs for the Home screen, and again after each change of their
+   * progress or of the labs. Returns a function that unsubscribes.
    */
   watchCards(onCards: (cards: readonly WalkthroughCard[]) => void): () => void {
     return watchCards(this.deps, onCards);
   }
 
-  /** Resolves when all progress is stored. */
+  /** Closes all sessions, and resolves when all progress is stored. */
   async close(): Promise<void> {
     this.#closing.abort();
     this.recorders.close();

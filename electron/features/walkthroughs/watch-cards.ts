@@ -10,57 +10,61 @@ import { neededRecipe } from './needed-recipe.ts';
 type CardDeps = Pick<WalkthroughsDeps, 'client' | 'files' | 'progress' | 'recipes'>;
 
 /**
- * Sends the cards of all shipped walkthroughs and of the user's own that were started, then again after each change of
- * their progress or of the labs.
+ * Calls `onCards` with the Home screen's cards for all shipped walkthroughs and for those of the user that were
+ * started, and again after each change of their progress or of the labs. Returns a function that unsubscribes.
  */
 export function watchCards(
   { client, files, progress, recipes }: CardDeps,
   onCards: (cards: readonly WalkthroughCard[]) => void,
 ): () => void {
-  let all: AllProgress = {};
-  /** Null while the engine does not respond. */
+  let allProgress: AllProgress = {};
+  /** The existing labs, or null while the engine has not responded. */
   let labs: readonly LabSummary[] | null = null;
-  let read: readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly ids: readonly string[] }[] | null =
-    null;
-  let last = '';
+  let loadedCards:
+    | readonly { readonly card: Omit<WalkthroughCard, 'progress'>; readonly ids: readonly string[] }[]
+    | null = null;
+  let lastSentJson = '';
   let isOpen = true;
-  const tell = () => {
-    if (read === null || !isOpen) return;
-    const cards = read.map(({ card, ids }) => ({ ...card, progress: progressOf(card.name, ids, all, labs) }));
+  const publish = () => {
+    if (loadedCards === null || !isOpen) return;
+    const cards = loadedCards.map(({ card, ids }) => ({
+      ...card,
+      progress: summariseProgress(card.name, ids, allProgress, labs),
+    }));
     const text = JSON.stringify(cards);
-    if (text !== last) onCards(cards);
-    last = text;
+    if (text !== lastSentJson) onCards(cards);
+    lastSentJson = text;
   };
   const load = async () => {
-    all = await progress.all();
-    const names = [...(await files.names()), ...Object.keys(all).filter(isFile)];
-    // A file of the user can be gone.
+    allProgress = await progress.all();
+    const names = [...(await files.names()), ...Object.keys(allProgress).filter(isFile)];
+    // Skip files that cannot be read, because a user's file may have been deleted.
     const reading = names.map((name) =>
       files.read(name).then(
         (file) => [{ name, ...file }],
         () => [],
       ),
     );
-    const found = (await Promise.all(reading)).flat();
-    read = found.flatMap(({ name, walkthrough, shipped }) => {
-      // Tests make sure that the shipped ones have no mistakes.
+    const loadedFiles = (await Promise.all(reading)).flat();
+    loadedCards = loadedFiles.flatMap(({ name, walkthrough, shipped }) => {
+      // Skip files with validation errors. Tests ensure that the shipped ones have none.
       if (walkthrough === null) return [];
       return [{ card: cardOf(name, walkthrough, recipes, shipped), ids: walkthrough.steps.map(({ id }) => id) }];
     });
-    tell();
+    publish();
   };
   void load();
   const unwatch = progress.watch((changed) => {
-    all = changed;
+    allProgress = changed;
     const isNew = Object.keys(changed).some(
-      (name) => isFile(name) && read?.some(({ card }) => card.name === name) === false,
+      (name) => isFile(name) && loadedCards?.some(({ card }) => card.name === name) === false,
     );
     if (isNew) void load();
-    else tell();
+    else publish();
   });
   const unsubscribe = client.subscribe('labs', {}, (changed) => {
     labs = changed;
-    tell();
+    publish();
   });
   return () => {
     isOpen = false;
@@ -69,7 +73,7 @@ export function watchCards(
   };
 }
 
-/** What Home shows of a walkthrough, whatever the user has done in it. */
+/** Builds the part of a walkthrough's card on the Home screen that does not depend on the user's progress. */
 export function cardOf(
   name: string,
   { title, summary, minutes, needs, steps }: Walkthrough,
@@ -82,20 +86,23 @@ export function cardOf(
   return group === undefined ? card : { ...card, group };
 }
 
-/** @param ids of the steps as they are now. Stored progress can name others */
-function progressOf(
+/**
+ * Summarises the stored progress of a walkthrough for its card, or returns null if it was never started.
+ * @param stepIds the IDs of the current steps; stored progress can name others
+ */
+function summariseProgress(
   name: string,
-  ids: readonly string[],
-  all: AllProgress,
+  stepIds: readonly string[],
+  allProgress: AllProgress,
   labs: readonly LabSummary[] | null,
 ): WalkthroughCard['progress'] {
-  const stored = all[name];
+  const stored = allProgress[name];
   if (stored === undefined) return null;
   const { lab, step, at, done } = currentProgress(name, stored);
   const exists = labs === null || labs.some((one) => one.name === lab);
   return {
     lab: exists ? lab : null,
-    done: ids.filter((id) => done.includes(id)).length,
-    at: ids.includes(step) ? ids.indexOf(step) : Math.min(at, ids.length - 1),
+    done: stepIds.filter((id) => done.includes(id)).length,
+    at: stepIds.includes(step) ? stepIds.indexOf(step) : Math.min(at, stepIds.length - 1),
   };
 }

@@ -70,7 +70,8 @@ const info: Omit<RecipeInfo, 'actions'> = {
   canResize: true,
 };
 
-const clientsOf = (lab: string): Clients => ({
+/** Describes the lab's clients for the observer, which logs in as they do to test whether they can write. */
+const describeClients = (lab: string): Clients => ({
   name: client,
   passwordFile: clientPasswordFile,
   needsPrivateFile: true,
@@ -79,7 +80,10 @@ const clientsOf = (lab: string): Clients => ({
   recreate: advise(lab, `This creates the role and the database ${client} again, without its tables`, { do: 'finish' }),
 });
 
-/** PostgreSQL with streaming replication, without a cluster manager. Somebody has to promote standbys by hand. */
+/**
+ * The PostgreSQL recipe: a primary with standbys by streaming replication. There is no failover manager, so standbys
+ * are promoted by hand.
+ */
 export const postgres = defineRecipe({
   info,
   image: 'postgres',
@@ -93,7 +97,8 @@ export const postgres = defineRecipe({
   startsActive,
   addMember: addSteps,
   removeMember: removeSteps,
-  // They work in a folder that the next plan would use, too.
+  // Wait for PostgreSQL's tools from an interrupted plan, because they work in the data directory that the next plan
+  // would use.
   waitUntilIdle: (node) =>
     on(
       node,
@@ -109,5 +114,5 @@ export const postgres = defineRecipe({
   copies: () => postgresCopies,
   disk: postgresDisk,
   data: postgresData(database.id, client),
-  observe: observeWith((lab) => watchPostgres(lab, database, clientsOf(lab.request.name))),
+  observe: observeWith((lab) => watchPostgres(lab, database, describeClients(lab.request.name))),
 });

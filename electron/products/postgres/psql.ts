@@ -1,32 +1,37 @@
 import type { SqlClient } from '../../core/recipes/sql-client.ts';
 
-/** `postgres=# `, and `postgres-# ` in further lines. */
+/** Matches a psql prompt such as `postgres=# `, or `postgres-# ` on continuation lines, and captures the database. */
 const prompt = /^\s*(\w+)[=('"$-][*!]?[#>](?: |$)/;
 
-/** Runs the SQL of walkthroughs. */
+/** The SQL client with which walkthroughs run their SQL code blocks in a PostgreSQL lab. */
 export const psql: SqlClient = {
   program: 'psql',
   languages: ['psql', 'pgsql', 'gsql', 'plpgsql', 'postgres', 'postgresql'],
-  command,
+  command: buildCommand,
 };
 
-function command(block: string, isSaved: boolean): ReturnType<SqlClient['command']> {
+/**
+ * Turns an SQL block into a `psql` command line. If the block is a transcript with prompts, the lines between the
+ * statements are returned as `printed`. With `isSaved`, psql prints only the values.
+ */
+function buildCommand(block: string, isSaved: boolean): ReturnType<SqlClient['command']> {
   const lines = block.trim().split('\n');
   const database = prompt.exec(lines[0] ?? '')?.[1];
-  const typed: string[] = [];
+  const inputLines: string[] = [];
   const printed: string[] = [];
-  let isOpen = false;
+  let isStatementOpen = false;
   for (const text of lines) {
-    if (database !== undefined && !prompt.test(text) && !isOpen) printed.push(text);
+    if (database !== undefined && !prompt.test(text) && !isStatementOpen) printed.push(text);
     else {
       const statement = database === undefined ? text : text.replace(prompt, '');
-      typed.push(statement);
-      isOpen = !/^\s*(?:\\|$)|;\s*(?:--.*)?$|\\g\w*\s*$/.test(statement);
+      inputLines.push(statement);
+      isStatementOpen = !/^\s*(?:\\|$)|;\s*(?:--.*)?$|\\g\w*\s*$/.test(statement);
     }
   }
-  const sql = typed.join('\n').trim();
+  const sql = inputLines.join('\n').trim();
   const call = `psql${isSaved ? ' -qAt' : ''}${database === undefined || database === 'postgres' ? '' : ` -d ${database}`}`;
-  // With `-c`, several statements would be one transaction.
+  // Use `-c` only for a single statement without shell metacharacters. With `-c`, several statements would form one
+  // transaction.
   const isSimple = !/["$`\\!\n]|;./.test(sql);
   const line = isSimple ? `${call} -c "${sql}"` : `${call} -v ON_ERROR_STOP=1 <<'SQL'\n${sql}\nSQL`;
   return { line, printed: printed.join('\n').trimEnd() };

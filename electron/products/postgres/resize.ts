@@ -16,16 +16,16 @@ import { commandsStep } from '../../core/recipes/commands.ts';
 import { startServer } from './commands.ts';
 import { checkCopyStep, readSettingsStep } from './new-standby.ts';
 
-/** A new node becomes another standby. */
+/** Plans adding a node to a PostgreSQL lab as another standby. */
 export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] {
   const { request, image, node } = lab;
   const primary = primaryOf(databaseOf(lab));
-  // The node exists if this is a retry, and keeps a copy that it already has.
-  const own = lab.found.nodes.some((one) => one.node === node && one.state === 'running')
+  // In a retry, the node already exists. If it has a replica, that is kept.
+  const replica = lab.found.nodes.some((one) => one.node === node && one.state === 'running')
     ? replicaOn(databaseOf(lab), node)
     : undefined;
-  if (own?.answers === true && own.kind === 'standby') return [healthStep([node])];
-  if (own?.kind === 'stopped' && own.leads === false)
+  if (replica?.answers === true && replica.kind === 'standby') return [healthStep([node])];
+  if (replica?.kind === 'stopped' && replica.leads === false)
     return [commandsStep('start', `Start the server on ${node}`, [[startServer(node)]]), healthStep([node])];
   return [
     checkCopyStep(lab, primary, node),
@@ -40,7 +40,7 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
 type Removal = Lab & Leaving;
 
 /**
- * Nothing has to be changed on the others, because no server has a list of standbys.
+ * Plans removing a node from a PostgreSQL lab. The other servers need no change, because none has a list of standbys.
  * @throws LabError 'input/invalid' with field `node` for the last node, the only primary, and a standby that commits
  *   wait for
  */
@@ -57,13 +57,13 @@ export function removeSteps(lab: Removal): readonly Step[] {
       'Add another standby, or turn off synchronous replication first.',
     );
   return [
-    ...keepWrites(lab, database),
+    ...guardCommits(lab, database),
     { kind: 'remove-nodes', id: `remove:${node}`, title: `Remove ${node}`, timeout: 60_000, nodes: [node] },
   ];
 }
 
-/** Makes sure that another node has every commit of this one. */
-function keepWrites(lab: Removal, database: DatabaseView): readonly Step[] {
+/** Returns the guard steps that check that another node has every commit of the node to be removed. */
+function guardCommits(lab: Removal, database: DatabaseView): readonly Step[] {
   const { node, found } = lab;
   const isNew = found.nodes.some((one) => one.node === node && one.state === 'created');
   if (isNew || replicaOn(database, node)?.kind === 'none') return [];

@@ -8,13 +8,14 @@ import type { Recipe } from '../../core/recipes/recipe.ts';
 import { onlyActive, type RoleWords } from '../../core/recipes/promote-by-hand.ts';
 import { dataFolder, type Server } from './commands.ts';
 
-/** The database of a lab with PostgreSQL. @throws LabError 'source/silent' if the lab was not observed */
+/** Returns the observed PostgreSQL database of a lab. @throws LabError 'source/silent' if the lab was not observed */
 export function databaseOf({ view }: Pick<LabNow, 'view'>): DatabaseView {
   const database = view?.databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database !== undefined) return database;
   throw new LabError('source/silent', 'The lab was not observed, so it is unknown which server is the primary.');
 }
 
+/** PostgreSQL's names for the roles, for the messages of code that is shared with other primary/standby databases. */
 export const roleWords: RoleWords = {
   active: 'primary',
   several: 'primaries',
@@ -22,24 +23,28 @@ export const roleWords: RoleWords = {
   endSplit: 'Make one of them a standby first.',
 };
 
-/** The node with the primary. @throws LabError as {@link onlyActive} */
+/** Returns the node with the only primary. @throws LabError as {@link onlyActive} */
 export const primaryOf = (database: DatabaseView): string => onlyActive(database, roleWords);
 
-/** A server with data starts as a primary, unless it is marked as a standby or is a copy that has not run yet. */
-export const startsActive: NonNullable<Recipe['startsActive']> = async (file) => {
-  const [version, ...marks] = await Promise.all(
-    ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => file(`${dataFolder}/${name}`)),
+/**
+ * Returns the databases that would start as a primary on a stopped node, judged by its files. A server with data starts
+ * as a primary, unless it has `standby.signal` or is a base backup that has not run yet.
+ */
+export const startsActive: NonNullable<Recipe['startsActive']> = async (readFile) => {
+  const [version, ...standbyFiles] = await Promise.all(
+    ['PG_VERSION', 'standby.signal', 'backup_label'].map((name) => readFile(`${dataFolder}/${name}`)),
   );
-  return version !== null && marks.every((mark) => mark === null) ? ['postgres'] : [];
+  return version !== null && standbyFiles.every((mark) => mark === null) ? ['postgres'] : [];
 };
 
+/** Returns the name and addresses of a node in a PostgreSQL lab. */
 export const placeAt = ({ subnets }: Pick<Lab, 'subnets'>, node: string): Server =>
   placeOf<'mgmt'>(node, subnets as Subnets<'mgmt'>);
 
-/** The address at which other nodes reach the server of a node. */
+/** Returns the address at which other nodes reach the server of a node. */
 export const hostOf = (lab: Pick<Lab, 'subnets'>, node: string): string => placeAt(lab, node).address.mgmt;
 
-/** Names of the roles or databases that the server has. */
+/** Returns the names of the roles or databases that the server has. */
 export function namesOf(view: LabView | null, kind: 'role' | 'database'): readonly string[] {
   return (view?.entities?.entities ?? []).filter((one) => one.kind === kind).map(({ name }) => name);
 }

@@ -1,6 +1,9 @@
 import type { Replication } from '../../../shared/model/database.ts';
 
-/** Streaming replication from a primary to its standbys. */
+/**
+ * The traits of PostgreSQL's streaming replication from a primary to its standbys, with the terms that Quorate shows
+ * for it.
+ */
 export const streaming: Replication = {
   protocol: 'postgres-stream',
   traits: {

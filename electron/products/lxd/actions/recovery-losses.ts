@@ -53,13 +53,13 @@ export function compareStep(dialect: Dialect, lab: NodeActionRequest, lost: read
  */
 function createComparer(comparison: Comparison | string, lab: NodeActionRequest): Copies {
   if (typeof comparison === 'string') return { lacks: () => Promise.resolve(comparison) };
-  const { ahead, lacks, uncertain, tables } = comparison;
+  const { ahead, lacks: missingWrites, uncertain, tables } = comparison;
   return {
     lacks: async (_operator, { source, keeper }) => {
       if (uncertain.includes(source))
         return `The database of ${listed(uncertain)} cannot be read, and can have writes that ${keeper} lacks`;
-      if (lacks === null) return null;
-      return `${listed(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${keeper} lacks: ${lacks}`;
+      if (missingWrites === null) return null;
+      return `${listed(ahead)} ${plural(ahead.length, 'has', 'have')} acknowledged writes that ${keeper} lacks: ${missingWrites}`;
     },
     stored: async (_operator, node) => {
       const stored = storedOn(tables, ({ name, address }) => (findNodeByAddress(lab, address ?? '') ?? name) === node);

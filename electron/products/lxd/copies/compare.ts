@@ -42,7 +42,7 @@ export interface Comparison {
  * @throws RangeError if a replica has an unknown format
  */
 export function compareCopies(replicaSet: Copies): Comparison {
-  const { survivor, others, unreadable, nodeAt } = replicaSet;
+  const { survivor, others, unreadable, nodeAt: findNode } = replicaSet;
   const getLastTerm = ({ log }: Copy) => termAt(log, log.last) ?? 0;
   // The reference is the most up-to-date log by Raft's rule: the highest last term, then the highest index.
   const [{ log } = survivor] = [survivor, ...others].toSorted(
@@ -55,12 +55,13 @@ export function compareCopies(replicaSet: Copies): Comparison {
   const missingWrites =
     commonIndex === index ? null : describeDifference(tables, readTables(pagesAt(survivor.log, commonIndex)));
   const voters = votersAt(log, log.last);
-  const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === nodeAt(address));
+  const isRead = (address: string) => [survivor, ...others].some(({ node }) => node === findNode(address));
   const unread = voters.filter((address) => !isRead(address));
   return {
     ahead: missingWrites === null ? [] : others.filter((one) => agreeAt(one.log, log, index)).map(({ node }) => node),
     lacks: missingWrites,
-    uncertain: unread.length * 2 > voters.length ? unreadable.filter((node) => unread.map(nodeAt).includes(node)) : [],
+    uncertain:
+      unread.length * 2 > voters.length ? unreadable.filter((node) => unread.map(findNode).includes(node)) : [],
     tables,
   };
 }
@@ -69,12 +70,12 @@ export function compareCopies(replicaSet: Copies): Comparison {
  * Returns the index of the last entry of `log` that may have been acknowledged, i.e. that a majority of the voters has.
  * A voter whose replica was not read is assumed to have had the entry.
  */
-function findLastAcknowledgedIndex(log: RaftLog, { survivor, others, nodeAt }: Copies): number {
+function findLastAcknowledgedIndex(log: RaftLog, { survivor, others, nodeAt: findNode }: Copies): number {
   const snapshotIndex = log.snapshot?.index ?? 0;
   for (let index = log.last; index > snapshotIndex; index--) {
     const voters = votersAt(log, index);
     const holders = voters.filter((address) => {
-      const replica = [survivor, ...others].find(({ node }) => node === nodeAt(address));
+      const replica = [survivor, ...others].find(({ node }) => node === findNode(address));
       return replica === undefined || agreeAt(replica.log, log, index);
     });
     if (holders.length * 2 > voters.length) return index;

@@ -111,10 +111,10 @@ function connectTls({ sockets, address, timeout: timeoutMs }: Route, files: Cert
     const stopTimer = nodeTimers.after(timeoutMs, () => fail('Connection timed out', 'no-response'));
     tcpStream.on('error', fail);
     try {
-      const { known, secureContext } = getCredentials(sockets, files);
+      const { known: clusterCertificate, secureContext } = getCredentials(sockets, files);
       const socket = connect({ socket: tcpStream, secureContext, ...unverified }, () => {
         stopTimer();
-        if (socket.getPeerX509Certificate()?.raw.equals(known) === true) resolve(socket);
+        if (socket.getPeerX509Certificate()?.raw.equals(clusterCertificate) === true) resolve(socket);
         else fail("The server's certificate is not that of the cluster", 'other-certificate');
       });
       socket.on('error', fail).on('close', () => tcpStream.destroy());

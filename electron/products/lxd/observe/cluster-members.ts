@@ -73,7 +73,7 @@ export interface MemberSources {
  * `lxd cluster show`, because the member list has no role name for a spare.
  */
 export function memberView(member: ClusterMember, sources: MemberSources): MemberView {
-  const { observed, raft, rows, waiting, sound = [], nodeAt } = sources;
+  const { observed, raft, rows, waiting, sound: healthy = [], nodeAt } = sources;
   const node = nodeAt(member.address);
   const server = raft.find(({ address }) => address === member.address);
   const row = rows.find((one) => textOf(one, 'name') === member.name);
@@ -98,7 +98,7 @@ export function memberView(member: ClusterMember, sources: MemberSources): Membe
       server?.role ??
       (nonDatabaseRoles.length === member.roles.length ? 'spare' : ''),
     status: member.status,
-    ...(member.status === 'Offline' && sound.includes(node ?? '') ? { outdated: true as const } : {}),
+    ...(member.status === 'Offline' && healthy.includes(node ?? '') ? { outdated: true as const } : {}),
     message: node !== null && waiting.includes(node) ? 'Waits for the upgrade of the others' : member.message,
     facts: facts.filter(({ value }) => value !== ''),
   };

@@ -89,7 +89,7 @@ export class ClusterQuery<N, T> {
   async #poll(): Promise<void> {
     if (this.#closed || this.#isPolling) return;
     this.#stopTimer();
-    const { pace, now, ask } = this.options;
+    const { pace: timing, now, ask: query } = this.options;
     const node = this.#nextNode();
     if (node === undefined) {
       this.#recordOutcome(false);
@@ -98,12 +98,12 @@ export class ClusterQuery<N, T> {
     this.#isPolling = true;
     this.#isPollRequested = false;
     const hadFailures = this.#failedNodes.length > 0;
-    let nextDelayMs = pace.every;
+    let nextDelayMs = timing.every;
     try {
-      const value = await ask(node, pace.answer);
+      const value = await query(node, timing.answer);
       const hasChanged = JSON.stringify(value) !== JSON.stringify(this.#value);
       if (hasChanged || hadFailures) this.#lastActivityAt = now();
-      if (now() - this.#lastActivityAt >= idleAfterMs) nextDelayMs = pace.calm;
+      if (now() - this.#lastActivityAt >= idleAfterMs) nextDelayMs = timing.calm;
       this.#value = value;
       this.#observedAt = now();
       this.#failedNodes = [];
@@ -113,7 +113,7 @@ export class ClusterQuery<N, T> {
       if (!(error instanceof LabError)) throw error;
       this.#failedNodes = [...this.#failedNodes.filter((one) => one !== node), node];
       this.#error = error.message;
-      nextDelayMs = pace.retry;
+      nextDelayMs = timing.retry;
       // Do not report a first failure if another poll is already requested, because a better node may have been found
       // in the meantime.
       if (!this.#isPollRequested || hadFailures) this.#recordOutcome(false);

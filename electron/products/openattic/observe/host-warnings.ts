@@ -39,10 +39,10 @@ export function hostWarnings(facts: HostFacts, lasts: Lasts): readonly Warning[]
   });
 }
 
-function adviseOnLostDatabase({ lab, primary, nodeOf }: HostFacts, { node, status }: AgentFacts): Advice {
+function adviseOnLostDatabase({ lab, primary, nodeOf: findNode }: HostFacts, { node, status }: AgentFacts): Advice {
   // An agent that cannot reach its database only names the database host in its error, which is libpq's message.
   const databaseHost = /server at "([^"]+)"/.exec(status?.error ?? '')?.[1] ?? '';
-  const databaseNode = databaseHost === 'localhost' ? node : nodeOf(databaseHost);
+  const databaseNode = databaseHost === 'localhost' ? node : findNode(databaseHost);
   if (primary !== null && databaseNode !== null && databaseNode !== primary)
     return advise(
       lab,

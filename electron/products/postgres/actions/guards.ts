@@ -6,26 +6,36 @@ import { databaseOf } from '../server-state.ts';
 import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 
 /**
- * @throws LabError 'node/not-running' with field `node` if the node is not running, so that no command can run there
+ * Returns the node of an action, after checking that it is running and so can run commands.
+ * @throws LabError 'node/not-running' with field `node`
  */
-export function runningNode(asked: NodeActionRequest): string {
-  const { node } = asked;
-  if (asked.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;
+export function runningNode(actionRequest: NodeActionRequest): string {
+  const { node } = actionRequest;
+  if (actionRequest.found.nodes.some((one) => one.node === node && one.state === 'running')) return node;
   throw new LabError('node/not-running', `${node} is not running.`, { field: 'node', fix: `Start ${node}.` });
 }
 
-/** @throws LabError 'node/not-running' with field `node` if the server of the node does not respond */
-export function respondingDatabase(asked: ActionRequest, node: string): DatabaseView {
-  const database = databaseOf(asked);
+/**
+ * Returns the lab's database, after checking that the server on `node` responds.
+ * @throws LabError 'node/not-running' with field `node`
+ */
+export function respondingDatabase(actionRequest: ActionRequest, node: string): DatabaseView {
+  const database = databaseOf(actionRequest);
   if (responds(database, node)) return database;
   const isStopped = replicaOn(database, node)?.kind === 'stopped';
   throw new LabError('node/not-running', `The server of ${node} ${isStopped ? 'is stopped' : 'does not respond'}.`, {
     field: 'node',
-    fix: isStopped ? `Start it: ${quoted(asked.request.name, actionRemedy('start-server', node))}` : `Start ${node}.`,
+    fix: isStopped
+      ? `Start it: ${quoted(actionRequest.request.name, actionRemedy('start-server', node))}`
+      : `Start ${node}.`,
   });
 }
 
-/** @throws LabError 'input/invalid' with field `node` for a standby that shuts down if it replays anything more */
+/**
+ * Refuses a blocked standby: one whose settings are lower than its primary's, so that it shuts down if it replays
+ * anything more.
+ * @throws LabError 'input/invalid' with field `node`
+ */
 export function refuseBlocked(replica: Replica | undefined): void {
   if (replica?.impaired?.cause !== 'blocked') return;
   const { message, fix } = replica.impaired;

@@ -4,7 +4,7 @@ import { rejoinAction } from './rejoin.ts';
 import { replayAction, startServerAction } from './servers.ts';
 import { synchronousAction } from './synchronous.ts';
 
-/** In the order shown. */
+/** The actions of the PostgreSQL recipe, in the order in which menus show them. */
 export const actions: readonly RecipeAction[] = [
   promoteAction,
   rejoinAction,

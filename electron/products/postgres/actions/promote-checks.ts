@@ -19,98 +19,123 @@ import { hostOf } from '../server-state.ts';
 import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 import { checkLogin, provideSlot } from './standby-steps.ts';
 
-/** Who takes part in a promotion. */
+/** The nodes that take part in the promotion of the standby `node`, grouped by what happens to them. */
 export interface Promotion {
   readonly asked: ActionRequest;
   readonly database: DatabaseView;
   readonly node: string;
-  /** Primaries that respond. They are stopped. */
+  /** The primaries that respond. They are stopped. */
   readonly old: readonly string[];
-  /** Standbys that respond. */
+  /** The other standbys that respond. */
   readonly standbys: readonly string[];
-  /** Those of both that can reach the new primary, and will follow it. */
+  /** The old primaries and standbys that can reach the new primary, and will follow it. */
   readonly following: readonly string[];
-  /** Nodes beyond a partition. They are left as they are. */
+  /** The nodes on the other side of a partition. They are not changed. */
   readonly far: readonly string[];
   /**
-   * Those of them with a standby that has lost its primary, too. They are only compared, because one may be the better
-   * choice.
+   * The partitioned nodes with a standby that has also lost its primary. They are only compared, because one of them
+   * may be the better candidate.
    */
   readonly farStandbys: readonly string[];
-  /** Running nodes with data whose server does not respond. */
+  /** The running nodes with data whose server does not respond. */
   readonly silent: readonly string[];
-  /** Those of them on which a primary runs. It could wake up, so it is killed. */
+  /** The unresponsive nodes on which a primary runs. It could resume, so it is killed. */
   readonly hung: readonly string[];
-  /** Paused nodes with a primary. They are killed as a whole, since nothing runs in them. */
+  /** The paused nodes with a primary. The whole node is killed, because no command can run in it. */
   readonly paused: readonly string[];
-  /** The primaries that lose their role, also those that are down. */
+  /** The primaries that lose their role, including those that are down. */
   readonly demoted: readonly string[];
 }
 
-/** Before anything is stopped: compares the standby with every copy that can be read. */
+/**
+ * Returns the first check of a promotion, which runs before anything is stopped. It compares the candidate with every
+ * replica that can be read, and fails without `force` if commits or unlogged tables would be lost.
+ */
 export function compareStep(promotion: Promotion): Step {
-  const { asked, database, node, old, standbys, following, silent, farStandbys, demoted } = promotion;
-  const sources = [...old, ...standbys, ...farStandbys, ...silent];
+  const {
+    asked: actionRequest,
+    database,
+    node,
+    old: oldPrimaries,
+    standbys,
+    following,
+    silent: unresponsive,
+    farStandbys: partitionedStandbys,
+    demoted,
+  } = promotion;
+  const sources = [...oldPrimaries, ...standbys, ...partitionedStandbys, ...unresponsive];
   const changes = [
     ...sources.map((source): Change => ({ does: 'replace', database, source, keeper: node })),
     ...demoted.map((one): Change => ({ does: 'demote', database, node: one })),
   ];
-  const receives = old.length > 0 && replicaOn(database, node)?.sync?.connected === true;
+  const isReceiving = oldPrimaries.length > 0 && replicaOn(database, node)?.sync?.connected === true;
   return procedureStep('compare', `Check that ${node} has every write`, async (operator) => {
-    const read = new Map<string, Copy | null>();
+    const statesByNode = new Map<string, Copy | null>();
     const skipped: string[] = [];
-    const lacks: Copies['lacks'] = async (_operator, { source }) => {
-      const copy = await readCopy(operator, database, source);
-      read.set(source, copy);
-      // While clients write, another standby can be ahead for a moment, too.
-      const isOnItsWay = old.includes(source) || (receives && standbys.includes(source));
-      const own = await caughtUp(operator, node, isOnItsWay ? copy : null);
-      if (!silent.includes(source) || !isLeftBehind(copy, own)) return lossOf(operator, source, copy, own);
+    const findMissingWrites: Copies['lacks'] = async (_operator, { source }) => {
+      const replicaState = await readCopy(operator, database, source);
+      statesByNode.set(source, replicaState);
+      // Let the candidate catch up first if the source's WAL may still be in transit: that of a running primary, or of
+      // another standby that is ahead for a moment while clients write.
+      const mayBeInTransit = oldPrimaries.includes(source) || (isReceiving && standbys.includes(source));
+      const candidateState = await caughtUp(operator, node, mayBeInTransit ? replicaState : null);
+      if (!unresponsive.includes(source) || !isLeftBehind(replicaState, candidateState))
+        return lossOf(operator, source, replicaState, candidateState);
       skipped.push(source);
       return null;
     };
-    const lost = await guard(operator, {
+    const acceptedLosses = await guard(operator, {
       changes,
-      copies: { ...postgresCopies, lacks },
-      consent: consentTo('promote', asked),
+      copies: { ...postgresCopies, lacks: findMissingWrites },
+      consent: consentTo('promote', actionRequest),
       instead: (losing) =>
-        instead(
+        describeAlternative(
           promotion,
-          losing.flatMap((one) => (one.does === 'replace' ? (read.get(one.source) ?? []) : [])),
+          losing.flatMap((one) => (one.does === 'replace' ? (statesByNode.get(one.source) ?? []) : [])),
         ),
     });
-    if (old.length > 0) await refuseReadOnly(operator, asked, node);
-    for (const other of old.filter((one) => following.includes(one)))
-      await checkLogin(operator, other, node, hostOf(asked, node));
+    if (oldPrimaries.length > 0) await refuseReadOnly(operator, actionRequest, node);
+    for (const other of oldPrimaries.filter((one) => following.includes(one)))
+      await checkLogin(operator, other, node, hostOf(actionRequest, node));
     const compared = sources.filter((other) => !skipped.includes(other));
     const { end } = await askServer(operator, node);
-    const has = `${node} is at ${positionText(end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
-    return `${lost ?? has}${skipped.length === 0 ? '' : ` Not compared, and not erased: ${listed(skipped)}.`}`;
+    const summary = `${node} is at ${positionText(end)}${compared.length === 0 ? '' : `, and lacks no commit of ${listed(compared)}`}.`;
+    return `${acceptedLosses ?? summary}${skipped.length === 0 ? '' : ` Not compared, and not erased: ${listed(skipped)}.`}`;
   });
 }
 
-/** @throws LabError 'input/invalid' if a working primary would be stopped for one that accepts no writes */
-async function refuseReadOnly(operator: Operator, asked: ActionRequest, node: string): Promise<void> {
+/**
+ * @throws LabError 'input/invalid' if the candidate is configured as read-only, so that a working primary would be
+ *   stopped for one that accepts no writes
+ */
+async function refuseReadOnly(operator: Operator, actionRequest: ActionRequest, node: string): Promise<void> {
   const setting = 'default_transaction_read_only';
   const query = `SELECT setting FROM pg_settings WHERE name = '${setting}' AND source = 'configuration file'`;
-  const { force, howToForce } = consentTo('promote', asked);
+  const { force, howToForce } = consentTo('promote', actionRequest);
   if (force || (await operator.run(asPostgres(node, 'psql', '-XAtc', query))) !== 'on') return;
   throw new LabError('input/invalid', `${node} has ${setting} = on, so it would refuse writes as the primary.`, {
     fix: `Turn it off there first. To promote it as it is: ${howToForce}`,
   });
 }
 
-/** What cannot be read, or was left behind by an earlier promotion, stays where it is. */
-const isLeftBehind = (copy: Copy | null, own: Copy): boolean => copy === null || timelineOf(copy) < timelineOf(own);
+/**
+ * Whether a replica is unreadable or on an older timeline than the candidate, i.e. left behind by an earlier promotion.
+ * Such a replica is neither compared nor erased.
+ */
+const isLeftBehind = (replicaState: Copy | null, candidateState: Copy): boolean =>
+  replicaState === null || timelineOf(replicaState) < timelineOf(candidateState);
 
-/** How to keep the writes of the copies that are ahead. */
-function instead({ asked, database, node, hung }: Promotion, ahead: readonly Copy[]): string | null {
-  const command = (action: string, on: string) => `${quoted(asked.request.name, actionRemedy(action, on))}.`;
-  const reach = ({ end }: Copy) => end ?? 0n;
-  const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(reach(b) - reach(a)));
+/** Describes how to keep the writes of the replicas that are ahead of the candidate, or returns null if none is. */
+function describeAlternative(
+  { asked: actionRequest, database, node, hung }: Promotion,
+  ahead: readonly Copy[],
+): string | null {
+  const command = (action: string, on: string) => `${quoted(actionRequest.request.name, actionRemedy(action, on))}.`;
+  const getEnd = ({ end }: Copy) => end ?? 0n;
+  const [best] = ahead.toSorted((a, b) => Number(b.isPrimary) - Number(a.isPrimary) || Number(getEnd(b) - getEnd(a)));
   if (best === undefined) return null;
   if (hung.includes(best.node))
-    return `Bring back the server of ${best.node}: ${quoted(asked.request.name, { do: 'restart', nodes: [best.node] })}.`;
+    return `Bring back the server of ${best.node}: ${quoted(actionRequest.request.name, { do: 'restart', nodes: [best.node] })}.`;
   if (!responds(database, best.node))
     return `Bring back the server of ${best.node}: ${command('start-server', best.node)}`;
   return best.isPrimary
@@ -118,47 +143,58 @@ function instead({ asked, database, node, hung }: Promotion, ahead: readonly Cop
     : `Promote ${best.node} instead: ${command('promote', best.node)}`;
 }
 
-/** The primary has accepted writes until it stopped. Only now are the positions final. */
-export function compareAgainStep({ asked, database, node, old, hung }: Promotion): Step {
-  const ended = [...old, ...hung];
-  const lacks: Copies['lacks'] = async (operator, { source }) => {
-    const copy = await readStopped(operator, source);
-    const own = await caughtUp(operator, node, copy);
-    return hung.includes(source) && isLeftBehind(copy, own) ? null : lossOf(operator, source, copy, own);
+/**
+ * Returns the step that repeats the comparison after the old primaries have stopped. They accepted writes until then,
+ * so only now are their WAL positions final.
+ */
+export function compareAgainStep({ asked: actionRequest, database, node, old: oldPrimaries, hung }: Promotion): Step {
+  const stoppedPrimaries = [...oldPrimaries, ...hung];
+  const findMissingWrites: Copies['lacks'] = async (operator, { source }) => {
+    const replicaState = await readStopped(operator, source);
+    const candidateState = await caughtUp(operator, node, replicaState);
+    return hung.includes(source) && isLeftBehind(replicaState, candidateState)
+      ? null
+      : lossOf(operator, source, replicaState, candidateState);
   };
   return procedureStep('compare-again', `Check that ${node} has the last writes`, async (operator) => {
-    const lost = await guard(operator, {
-      changes: ended.map((source) => ({ does: 'replace', database, source, keeper: node })),
-      copies: { lacks },
-      consent: consentTo('promote', asked),
-      instead: `Let ${node} replicate from ${listed(ended)} first.`,
+    const acceptedLosses = await guard(operator, {
+      changes: stoppedPrimaries.map((source) => ({ does: 'replace', database, source, keeper: node })),
+      copies: { lacks: findMissingWrites },
+      consent: consentTo('promote', actionRequest),
+      instead: `Let ${node} replicate from ${listed(stoppedPrimaries)} first.`,
     });
-    return lost ?? `${node} has everything until the ${hung.length === 0 ? 'shutdown' : 'end'} of ${listed(ended)}.`;
+    return (
+      acceptedLosses ??
+      `${node} has everything until the ${hung.length === 0 ? 'shutdown' : 'end'} of ${listed(stoppedPrimaries)}.`
+    );
   });
 }
 
-/** After the promotion: removes what would keep the others from following. */
-export function unblockStep({ asked, database, node, standbys, following }: Promotion): Step {
+/**
+ * Returns the step after the promotion that removes what would keep the others from following: it creates missing
+ * replication slots, and rewinds standbys that are ahead of the new primary.
+ */
+export function unblockStep({ asked: actionRequest, database, node, standbys, following }: Promotion): Step {
   return procedureStep('unblock', `Check that ${listed(following)} can follow`, async (operator) => {
-    const done: string[] = [];
+    const results: string[] = [];
     for (const other of following) {
       const slot = await provideSlot(operator, other, node);
-      if (slot !== null) done.push(`${other} has its slot ${slot}.`);
+      if (slot !== null) results.push(`${other} has its slot ${slot}.`);
       if (!standbys.includes(other)) continue;
-      const copy = await askServer(operator, other);
-      const own = await askServer(operator, node);
-      const fork = forkOf(copy, own);
-      if (fork !== null && endsBefore(copy, fork)) continue;
+      const replicaState = await askServer(operator, other);
+      const candidateState = await askServer(operator, node);
+      const fork = forkOf(replicaState, candidateState);
+      if (fork !== null && endsBefore(replicaState, fork)) continue;
       await guard(operator, {
         changes: [{ does: 'replace', database, source: other, keeper: node }],
-        copies: { lacks: () => lossOf(operator, other, copy, own) },
-        consent: consentTo('rejoin', { ...asked, node: other }),
+        copies: { lacks: () => lossOf(operator, other, replicaState, candidateState) },
+        consent: consentTo('rejoin', { ...actionRequest, node: other }),
         instead: `${node} is the primary now. Save them first.`,
       });
-      for (const command of [stopServer(other), rewindTo(other, hostOf(asked, node)), startServer(other)])
+      for (const command of [stopServer(other), rewindTo(other, hostOf(actionRequest, node)), startServer(other)])
         await operator.run(command);
-      done.push(`${other} was ahead of ${node}, and was rewound.`);
+      results.push(`${other} was ahead of ${node}, and was rewound.`);
     }
-    return done.join(' ');
+    return results.join(' ');
   });
 }

@@ -31,7 +31,7 @@ import { compareAgainStep, compareStep, unblockStep, type Promotion } from './pr
 import { stopStep } from './standby-steps.ts';
 import { beyondCut, leaveSteps, refuseAlone } from '../../../core/recipes/across-cuts.ts';
 
-/** Makes a standby the primary by hand. Nothing does it automatically. */
+/** The action that makes a standby the primary. The lab has no failover manager, so nothing does this automatically. */
 export const promoteAction = nodeAction({
   info: {
     id: 'promote',
@@ -53,28 +53,45 @@ export const promoteAction = nodeAction({
     loses:
       'If the old primary is down or beyond a partition, the writes that it had not yet replicated. They stay on its node, but clients no longer see them.',
   },
-  plan,
+  plan: planPromotion,
 });
 
-function plan(asked: NodeActionRequest): readonly Step[] {
-  const promotion = promotionOf(asked);
-  const { node, old, standbys, following, silent, far, farStandbys, demoted, database } = promotion;
-  const host = hostOf(asked, node);
-  const rewound = old.filter((one) => following.includes(one));
-  // A standby only connects to its new primary when its replay goes on.
-  const held = following.filter((one) => replicaOn(database, one)?.sync?.paused === true);
-  const awaited = following.filter((one) => !held.includes(one));
+/**
+ * Plans a promotion: compares the replicas, fences the old primaries, promotes the candidate, and lets the other
+ * servers follow it.
+ */
+function planPromotion(actionRequest: NodeActionRequest): readonly Step[] {
+  const promotion = classifyParticipants(actionRequest);
+  const {
+    node,
+    old: oldPrimaries,
+    standbys,
+    following,
+    silent: unresponsive,
+    far: partitioned,
+    farStandbys: partitionedStandbys,
+    demoted,
+    database,
+  } = promotion;
+  const host = hostOf(actionRequest, node);
+  const rewound = oldPrimaries.filter((one) => following.includes(one));
+  // Do not wait for standbys whose replay is paused, because they only connect to the new primary once it is resumed.
+  const replayPaused = following.filter((one) => replicaOn(database, one)?.sync?.paused === true);
+  const awaited = following.filter((one) => !replayPaused.includes(one));
   return [
     ...leaveSteps(
       node,
-      far,
-      quorumOf(database).leaders.filter((one) => far.includes(one)),
+      partitioned,
+      quorumOf(database).leaders.filter((one) => partitioned.includes(one)),
     ),
-    ...(demoted.length + standbys.length + silent.length + farStandbys.length === 0 ? [] : [compareStep(promotion)]),
+    ...(demoted.length + standbys.length + unresponsive.length + partitionedStandbys.length === 0
+      ? []
+      : [compareStep(promotion)]),
     ...fenceSteps(promotion),
     commandsStep('promote', `Promote ${node}`, [[promoteServer(node)]], {
       timeout: 70_000,
-      // The restart ends a promotion that is still under way. After it, the file says for certain what the server is.
+      // The restart ends a promotion that is still in progress. After it, `standby.signal` shows for certain which role
+      // the server has.
       undo: [restartServer(node)],
       undoAtOnce: true,
       noWayBack: { hadNoEffect: asPostgres(node, 'test', '-e', `${dataFolder}/standby.signal`), mustFinish: true },
@@ -92,17 +109,20 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       title: awaited.length === 0 ? `Wait until ${node} accepts writes` : `Wait until the others follow ${node}`,
       node,
       timeout: 60_000,
-      unmet: (view) => unmet(view, node, awaited),
+      unmet: (view) => findUnmetCondition(view, node, awaited),
       tells: (view) =>
-        [tell(view, node, far), ...held.map((one) => `${one} follows when its replay is resumed.`)].join(' '),
+        [
+          describeResult(view, node, partitioned),
+          ...replayPaused.map((one) => `${one} follows when its replay is resumed.`),
+        ].join(' '),
       script: [status(node)],
     },
   ];
 }
 
-/** Makes sure that no other server takes writes, now or when it wakes up. */
+/** Returns the steps that fence the old primaries, so that no other server accepts writes, now or when it resumes. */
 function fenceSteps(promotion: Promotion): readonly Step[] {
-  const { old, hung, paused } = promotion;
+  const { old: oldPrimaries, hung, paused } = promotion;
   const kill = commandsStep(
     'fence',
     `Kill the primary on ${listed(hung)}, which does not respond`,
@@ -113,7 +133,7 @@ function fenceSteps(promotion: Promotion): readonly Step[] {
       nothingToUndo: () => false,
     },
   );
-  const powerCut: Step = {
+  const killPausedNodes: Step = {
     kind: 'power-cut',
     id: 'power-cut',
     title: `Kill ${listed(paused)}, the paused primary`,
@@ -122,83 +142,97 @@ function fenceSteps(promotion: Promotion): readonly Step[] {
   };
   return [
     ...steps(
-      stopStep(`Stop the primary on ${listed(old)}`, old, (one) => dropSilentStandbys(promotion, one)),
+      stopStep(`Stop the primary on ${listed(oldPrimaries)}`, oldPrimaries, (one) =>
+        dropUnresponsiveStandbys(promotion, one),
+      ),
       kill,
     ),
-    ...(old.length + hung.length === 0 ? [] : [compareAgainStep(promotion)]),
-    ...(paused.length === 0 ? [] : [powerCut]),
+    ...(oldPrimaries.length + hung.length === 0 ? [] : [compareAgainStep(promotion)]),
+    ...(paused.length === 0 ? [] : [killPausedNodes]),
   ];
 }
 
-/** @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary */
-function promotionOf(asked: NodeActionRequest): Promotion {
-  const { node } = asked;
-  const database = respondingDatabase(asked, node);
-  const own = replicaOn(database, node);
-  if (own?.leads === true)
+/**
+ * Classifies the other nodes for the promotion of `node`.
+ * @throws LabError 'input/invalid' | 'node/not-running' with field `node` if this server cannot become the primary
+ */
+function classifyParticipants(actionRequest: NodeActionRequest): Promotion {
+  const { node } = actionRequest;
+  const database = respondingDatabase(actionRequest, node);
+  const candidate = replicaOn(database, node);
+  if (candidate?.leads === true)
     throw new LabError('input/invalid', `${node} is already a primary.`, {
       field: 'node',
       fix: 'If another node does not follow it, make that node a standby.',
     });
-  refuseBlocked(own);
-  const others = asked.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
-  if (others.length > 0) refuseAlone(asked.request.name, database, node);
-  const beyond = beyondCut(asked.view, node);
-  const all = others.filter((one) => !beyond.includes(one.node));
-  const far = others.filter((one) => beyond.includes(one.node) && one.kind !== 'none' && one.kind !== 'gone');
-  const responding = all.filter((one) => responds(database, one.node));
+  refuseBlocked(candidate);
+  const others = actionRequest.settings['others'] === true ? database.replicas.filter((one) => one.node !== node) : [];
+  if (others.length > 0) refuseAlone(actionRequest.request.name, database, node);
+  const beyondPartition = beyondCut(actionRequest.view, node);
+  const sameSide = others.filter((one) => !beyondPartition.includes(one.node));
+  const partitioned = others.filter(
+    (one) => beyondPartition.includes(one.node) && one.kind !== 'none' && one.kind !== 'gone',
+  );
+  const responding = sameSide.filter((one) => responds(database, one.node));
   const connected = responding.filter(({ cut }) => cut !== true);
-  if (own?.cut === true && connected.length > 0)
+  if (candidate?.cut === true && connected.length > 0)
     throw new LabError('input/invalid', `${node} is disconnected, so neither clients nor standbys would reach it.`, {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
-  const runs = (name: string) => asked.found.nodes.some((one) => one.node === name && one.state === 'running');
-  const names = (replicas: typeof all) => replicas.map((one) => one.node);
-  const old = names(responding.filter(({ leads }) => leads === true));
-  const silent = all.filter((one) => !responding.includes(one) && one.kind !== 'none' && runs(one.node));
-  // A node that was paused before Quorate looked cannot be asked, but its standbys still name it.
+  const isRunning = (name: string) =>
+    actionRequest.found.nodes.some((one) => one.node === name && one.state === 'running');
+  const names = (replicas: typeof sameSide) => replicas.map((one) => one.node);
+  const oldPrimaries = names(responding.filter(({ leads }) => leads === true));
+  const unresponsive = sameSide.filter(
+    (one) => !responding.includes(one) && one.kind !== 'none' && isRunning(one.node),
+  );
+  // The role of a node that was paused before the initial poll is unknown. It counts as the primary if a standby names
+  // it as its source.
   const isPrimary = ({ node: name, leads }: Replica) =>
-    leads ?? (old.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
+    leads ?? (oldPrimaries.length === 0 && database.replicas.some(({ sync }) => sync?.node === name));
   return {
-    asked,
+    asked: actionRequest,
     database,
     node,
-    old,
+    old: oldPrimaries,
     standbys: names(responding.filter(({ leads }) => leads === false)),
     following: names(connected.filter((one) => !isCutFrom(one, node))),
-    far: names(far),
-    farStandbys: names(far.filter((one) => one.answers && one.leads === false && !inSync(database).includes(one))),
-    silent: names(silent),
-    hung: names(silent.filter((one) => one.kind === 'unknown' && isPrimary(one))),
-    paused: names(all.filter((one) => one.kind === 'frozen' && isPrimary(one))),
+    far: names(partitioned),
+    farStandbys: names(
+      partitioned.filter((one) => one.answers && one.leads === false && !inSync(database).includes(one)),
+    ),
+    silent: names(unresponsive),
+    hung: names(unresponsive.filter((one) => one.kind === 'unknown' && isPrimary(one))),
+    paused: names(sameSide.filter((one) => one.kind === 'frozen' && isPrimary(one))),
     demoted: names(
-      all.filter((one) => {
+      sameSide.filter((one) => {
         if (responding.includes(one)) return one.leads === true;
-        // One that has ended beside a newer primary keeps its tables until it is compared. A promotion kills the
-        // others.
-        const hasEnded = one.kind === 'gone' || one.kind === 'stopped';
-        return hasEnded ? old.length === 0 && wasPrimary(database, one) : isPrimary(one);
+        // A stopped primary is not demoted here if a newer primary responds: it keeps its tables until `rejoin`
+        // compares it. The promotion kills all other primaries.
+        const isStopped = one.kind === 'gone' || one.kind === 'stopped';
+        return isStopped ? oldPrimaries.length === 0 && wasPrimary(database, one) : isPrimary(one);
       }),
     ),
   };
 }
 
 /**
- * A primary that stops waits a minute for each standby that is connected but does not confirm (`wal_sender_timeout`).
+ * Returns the command that terminates a primary's connections to standbys that cannot confirm. Otherwise its shutdown
+ * would wait a minute for each of them (`wal_sender_timeout`).
  */
-function dropSilentStandbys({ asked, database }: Promotion, primary: string) {
+function dropUnresponsiveStandbys({ asked: actionRequest, database }: Promotion, primary: string) {
   const isCut = replicaOn(database, primary)?.cut === true;
   const hosts = database.replicas
     .filter(
       (one) => one.node !== primary && (isCut || !one.answers || one.cut || one.impaired || isCutFrom(one, primary)),
     )
-    .map(({ node }) => `'${hostOf(asked, node)}'`);
+    .map(({ node }) => `'${hostOf(actionRequest, node)}'`);
   const statement = `SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE client_addr IN (${hosts.join(', ')})`;
   return hosts.length === 0 ? [] : [sql(primary, statement)];
 }
 
-function unmet({ databases }: LabView, node: string, others: readonly string[]): string | null {
+function findUnmetCondition({ databases }: LabView, node: string, others: readonly string[]): string | null {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   if (database === undefined || !quorumOf(database).leaders.includes(node)) return `${node} is still a standby`;
   for (const other of others) {
@@ -208,18 +242,24 @@ function unmet({ databases }: LabView, node: string, others: readonly string[]):
   return null;
 }
 
-/** The result in words. A server that did not respond comes back in its old role. */
-function tell({ name, databases }: LabView, node: string, far: readonly string[]): string {
+/**
+ * Describes the result of the promotion, with a warning about a split brain, or about unresponsive servers, which come
+ * back in their old role.
+ */
+function describeResult({ name, databases }: LabView, node: string, partitioned: readonly string[]): string {
   const database = databases.find(({ protocol }) => protocol === 'postgres-stream');
   const timeline = database === undefined ? null : (replicaOn(database, node)?.term ?? null);
-  const done = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
-  const split = database === undefined ? [] : quorumOf(database).leaders.filter((one) => one !== node);
-  const beyond = `${listed(split)} is beyond the cut and still a primary, which is split brain: what it acknowledges never reaches ${node}.`;
-  if (split.some((one) => far.includes(one)))
-    return `${done} ${beyond} After ${quoted(name, { do: 'heal' })}, make it a standby.`;
-  if (split.length > 0) return `${done} ${listed(split)} still accepts writes, which is split brain.`;
-  const silent = (database?.replicas ?? []).filter((one) => one.node !== node && !one.answers).map((one) => one.node);
-  return silent.length === 0
-    ? done
-    : `${done} ${listed(silent)} ${plural(silent.length, 'does', 'do')} not respond. When the old primary is back, make it a standby.`;
+  const summary = `${node} is the primary${timeline === null ? '' : ` on timeline ${timeline}`}.`;
+  const otherPrimaries = database === undefined ? [] : quorumOf(database).leaders.filter((one) => one !== node);
+  const splitBrainNote = `${listed(otherPrimaries)} is beyond the cut and still a primary, which is split brain: what it acknowledges never reaches ${node}.`;
+  if (otherPrimaries.some((one) => partitioned.includes(one)))
+    return `${summary} ${splitBrainNote} After ${quoted(name, { do: 'heal' })}, make it a standby.`;
+  if (otherPrimaries.length > 0)
+    return `${summary} ${listed(otherPrimaries)} still accepts writes, which is split brain.`;
+  const unresponsive = (database?.replicas ?? [])
+    .filter((one) => one.node !== node && !one.answers)
+    .map((one) => one.node);
+  return unresponsive.length === 0
+    ? summary
+    : `${summary} ${listed(unresponsive)} ${plural(unresponsive.length, 'does', 'do')} not respond. When the old primary is back, make it a standby.`;
 }

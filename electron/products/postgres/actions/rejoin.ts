@@ -25,7 +25,7 @@ import { digestOf, hasOnlyAnalyzed, mayHaveWritten } from '../own-data.ts';
 import { unloggedOnPrimary } from '../unlogged.ts';
 import { apart } from '../../../core/recipes/bring-back.ts';
 
-/** Brings an old primary back as a standby, and repairs a standby that does not replicate. */
+/** The action that brings an old primary back as a standby, or repairs a standby that does not replicate. */
 export const rejoinAction = nodeAction({
   info: {
     id: 'rejoin',
@@ -50,102 +50,126 @@ export const rejoinAction = nodeAction({
     ],
     loses: 'With Force, the writes that exist only on this node. Without it, nothing.',
   },
-  plan,
+  plan: planRejoin,
 });
 
 const standbySignal = `${dataFolder}/standby.signal`;
 
-/** How an old primary that is away becomes a connected node that takes no writes. */
-interface Comeback {
+/**
+ * The steps that bring back an old primary which is stopped, paused or disconnected, without letting it accept writes.
+ */
+interface SafeReturn {
   readonly steps: readonly Step[];
-  /** What its server is afterwards. */
+  /** The state of its server after these steps. */
   readonly kind: 'standby' | 'stopped';
 }
 
-function plan(asked: NodeActionRequest): readonly Step[] {
-  const database = databaseOf(asked);
-  const back = comeBack(asked, database);
-  const node = back === null ? runningNode(asked) : asked.node;
+/**
+ * Plans a rejoin: checks that the node has nothing that the primary lacks, stops it, replaces its data, and starts it
+ * as a standby.
+ */
+function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
+  const database = databaseOf(actionRequest);
+  const safeReturn = planSafeReturn(actionRequest, database);
+  const node = safeReturn === null ? runningNode(actionRequest) : actionRequest.node;
   const primary = otherPrimary(database, node);
-  refuseCutSource(asked.request.name, database, node, primary);
-  const host = hostOf(asked, primary);
-  const before = replicaOn(database, node)?.kind;
-  const kind = back?.kind ?? before;
+  refuseCutSource(actionRequest.request.name, database, node, primary);
+  const host = hostOf(actionRequest, primary);
+  const initialKind = replicaOn(database, node)?.kind;
+  const kind = safeReturn?.kind ?? initialKind;
   if (kind === 'none')
     throw new LabError('input/invalid', `${node} has no copy of the database.`, {
       field: 'node',
       fix: 'Finish the lab.',
     });
   const isStopped = kind === 'stopped';
-  const copies = asked.settings['how'] === 'copy';
-  const settings = { how: 'copy', ...(asked.settings['force'] === true ? { force: true } : {}) };
-  const byCopying = quoted(asked.request.name, { do: 'action', action: 'rejoin', node, settings });
-  const { prepare, replace } = copies ? byCopy(node, host) : byRewind(node, host, { isStopped, byCopying });
+  const usesBaseBackup = actionRequest.settings['how'] === 'copy';
+  const settings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
+  const copyCommand = quoted(actionRequest.request.name, { do: 'action', action: 'rejoin', node, settings });
+  const { prepare, replace } = usesBaseBackup
+    ? byCopy(node, host)
+    : byRewind(node, host, { isStopped, byCopying: copyCommand });
 
-  const isAway = !responds(database, node);
+  const isUnresponsive = !responds(database, node);
   const demotion = { does: 'demote', database, node } as const;
-  // Commits that change no data of the user, e.g. those of a drill's clients. Any later commit changes their number.
-  let harmless: string | null = null;
-  // The copy when it last had nothing to lose.
-  let cleared: Copy | null = null;
+  // The description of the node's extra commits, if they were found to change no user data, e.g. those of a drill's
+  // clients. It contains their number, so any later commit makes it differ.
+  let harmlessCommits: string | null = null;
+  // The state of the node's replica when it last had nothing to lose.
+  let lastSafeState: Copy | null = null;
 
-  async function compare(operator: Operator, copy: Copy | null, isFirst: boolean, role = kind): Promise<string> {
-    const keeper = await askServer(operator, primary);
-    const commits = await lossOf(operator, node, copy, keeper);
+  // Fails without `force` if the node has commits or unlogged tables that would be lost. `isFirst` is false for the
+  // check after the stop.
+  async function compare(
+    operator: Operator,
+    replicaState: Copy | null,
+    isFirst: boolean,
+    role = kind,
+  ): Promise<string> {
+    const primaryState = await askServer(operator, primary);
+    const extraCommits = await lossOf(operator, node, replicaState, primaryState);
     const pair = { source: node, keeper: primary };
-    const mayBeHarmless = commits !== null && isFirst && !isStopped && !(await mayHaveWritten(operator, copy, keeper));
-    if (mayBeHarmless && (await hasOnlyTestRows(digestOf, operator, pair, null)) === true) harmless = commits;
-    if (commits === null || commits === harmless) cleared = copy;
-    else if (!isFirst && (await hasOnlyAnalyzed(operator, cleared, copy))) harmless = commits;
-    const obstacle = isFirst && !copies ? await whyNoRewind(operator, copy, keeper) : null;
-    const now = back !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
-    const lost = await guard(operator, {
+    const mayBeHarmless =
+      extraCommits !== null && isFirst && !isStopped && !(await mayHaveWritten(operator, replicaState, primaryState));
+    if (mayBeHarmless && (await hasOnlyTestRows(digestOf, operator, pair, null)) === true)
+      harmlessCommits = extraCommits;
+    if (extraCommits === null || extraCommits === harmlessCommits) lastSafeState = replicaState;
+    else if (!isFirst && (await hasOnlyAnalyzed(operator, lastSafeState, replicaState))) harmlessCommits = extraCommits;
+    const obstacle = isFirst && !usesBaseBackup ? await whyNoRewind(operator, replicaState, primaryState) : null;
+    const readOnlyNote = safeReturn !== null && role === 'standby' ? `${node} runs again, and can only be read. ` : '';
+    const acceptedLosses = await guard(operator, {
       changes: [
         { does: 'replace', database, source: node, keeper: primary },
-        ...(isFirst && (role === 'active' || (isAway && back === null)) ? [demotion] : []),
+        ...(isFirst && (role === 'active' || (isUnresponsive && safeReturn === null)) ? [demotion] : []),
       ],
-      copies: { ...postgresCopies, lacks: () => Promise.resolve(commits === harmless ? null : commits) },
-      consent: consentTo('rejoin', asked, copies || obstacle !== null ? { how: 'copy' } : {}),
+      copies: {
+        ...postgresCopies,
+        lacks: () => Promise.resolve(extraCommits === harmlessCommits ? null : extraCommits),
+      },
+      consent: consentTo('rejoin', actionRequest, usesBaseBackup || obstacle !== null ? { how: 'copy' } : {}),
       instead: (losing) =>
-        isAway && losing.includes(demotion) ? null : `${now}Save them first, e.g. with \`pg_dump\` on ${node}.`,
+        isUnresponsive && losing.includes(demotion)
+          ? null
+          : `${readOnlyNote}Save them first, e.g. with \`pg_dump\` on ${node}.`,
     });
     if (obstacle !== null)
-      throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: byCopying });
+      throw new LabError('input/invalid', `pg_rewind cannot repair ${node}: ${obstacle}.`, { fix: copyCommand });
     return (
-      lost ??
-      `${primary} has ${commits === null ? `every commit of ${node}` : `all data of ${node}, apart from rows of test clients`}.`
+      acceptedLosses ??
+      `${primary} has ${extraCommits === null ? `every commit of ${node}` : `all data of ${node}, apart from rows of test clients`}.`
     );
   }
 
   return [
-    // Its restart empties the unlogged tables.
-    ...(back !== null && before === 'active'
+    // Compare a running old primary before it is brought back, because its restart empties the unlogged tables.
+    ...(safeReturn !== null && initialKind === 'active'
       ? [
           procedureStep('compare-apart', `Check what only ${node} has`, async (operator) =>
-            compare(operator, await askServer(operator, node), true, before),
+            compare(operator, await askServer(operator, node), true, initialKind),
           ),
         ]
       : []),
-    ...(back !== null && isAway
+    ...(safeReturn !== null && isUnresponsive
       ? guardSteps(
           'unlogged',
           {
             changes: [demotion],
             copies: postgresCopies,
-            consent: consentTo('rejoin', asked, copies ? { how: 'copy' } : {}),
+            consent: consentTo('rejoin', actionRequest, usesBaseBackup ? { how: 'copy' } : {}),
           },
           `Check that ${node} has no unlogged tables`,
         )
       : []),
-    ...(back?.steps ?? []),
+    ...(safeReturn?.steps ?? []),
     procedureStep('compare', `Check what only ${node} has`, async (operator) => {
       await checkLogin(operator, node, primary, host);
-      const copy = back?.kind === 'standby' ? askServer(operator, node) : readCopy(operator, database, node);
-      return compare(operator, await copy, true);
+      const replicaState =
+        safeReturn?.kind === 'standby' ? askServer(operator, node) : readCopy(operator, database, node);
+      return compare(operator, await replicaState, true);
     }),
     ...prepare,
     ...(isStopped ? [] : [stopStep(`Stop the server of ${node}`, [node])]),
-    // A primary accepts writes until it stops.
+    // Compare again after the stop, because a primary accepts writes until then.
     ...(isStopped || kind === 'standby'
       ? []
       : [
@@ -169,8 +193,8 @@ function plan(asked: NodeActionRequest): readonly Step[] {
       node,
       timeout: 60_000,
       unmet: (view) => {
-        const seen = view.databases.find(({ id }) => id === database.id);
-        return seen === undefined ? 'PostgreSQL is not observed' : missingStandby(seen, node);
+        const observed = view.databases.find(({ id }) => id === database.id);
+        return observed === undefined ? 'PostgreSQL is not observed' : missingStandby(observed, node);
       },
       script: [status(primary)],
     },
@@ -178,13 +202,13 @@ function plan(asked: NodeActionRequest): readonly Step[] {
 }
 
 /**
- * The primary to follow. In a split of two it is the other one.
+ * Returns the primary that `node` is to follow. In a split brain of two primaries, that is the other one.
  * @throws LabError 'input/invalid' with field `node`
  */
 export function otherPrimary(database: DatabaseView, node: string): string {
   const { leaders } = quorumOf(database);
-  const [other, third] = leaders.filter((one) => one !== node);
-  if (other !== undefined && third === undefined) return other;
+  const [other, another] = leaders.filter((one) => one !== node);
+  if (other !== undefined && another === undefined) return other;
   if (leaders.join() === node)
     throw new LabError('input/invalid', `${node} is the only primary.`, {
       field: 'node',
@@ -194,32 +218,32 @@ export function otherPrimary(database: DatabaseView, node: string): string {
 }
 
 /**
- * Null unless the node is an old primary that is stopped, paused or disconnected. None of its commits is erased by
- * these steps.
+ * Plans the return of an old primary that is stopped, paused or disconnected, or returns null for any other node. These
+ * steps erase none of its commits.
  */
-function comeBack(asked: NodeActionRequest, database: DatabaseView): Comeback | null {
-  const { node } = asked;
-  // The engine writes it as root, and pg_rewind writes it again as postgres.
-  const away = apart(asked, [database], { file: { path: standbySignal, mode: 0o666, edit: () => '' } });
-  if (away === null) return null;
-  if (!away.starts && replicaOn(database, node)?.kind === 'stopped')
-    return { steps: [...away.wake, away.reconnect], kind: 'stopped' };
-  const hold = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
-    if (away.starts) await operator.run(awaitServer(node));
-    const canAsk = away.starts || responds(database, node);
-    if (!canAsk || (await operator.run(query(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
-      if (away.starts)
+function planSafeReturn(actionRequest: NodeActionRequest, database: DatabaseView): SafeReturn | null {
+  const { node } = actionRequest;
+  // The file is writable for all, because the engine creates it as root and pg_rewind writes it again as postgres.
+  const isolation = apart(actionRequest, [database], { file: { path: standbySignal, mode: 0o666, edit: () => '' } });
+  if (isolation === null) return null;
+  if (!isolation.starts && replicaOn(database, node)?.kind === 'stopped')
+    return { steps: [...isolation.wake, isolation.reconnect], kind: 'stopped' };
+  const blockWritesStep = procedureStep('hold', `Refuse writes on ${node}`, async (operator) => {
+    if (isolation.starts) await operator.run(awaitServer(node));
+    const canQuery = isolation.starts || responds(database, node);
+    if (!canQuery || (await operator.run(query(node, 'SELECT pg_is_in_recovery()'))) !== 't') {
+      if (isolation.starts)
         await guard(operator, {
           changes: [{ does: 'demote', database, node }],
           copies: { ...postgresCopies, unreplicated: () => unloggedOnPrimary(operator, node) },
-          consent: consentTo('rejoin', asked),
+          consent: consentTo('rejoin', actionRequest),
         });
       await operator.run(asPostgres(node, 'touch', standbySignal));
       await operator.run(restartServer(node));
     }
-    // A source from its earlier life would send it a timeline with which it could not start again.
+    // Forget any earlier upstream server, which could send it a timeline with which it could not start again.
     await operator.run(sql(node, 'ALTER SYSTEM RESET primary_conninfo', 'SELECT pg_reload_conf()'));
     return `${node} can only be read.`;
   });
-  return { steps: [...away.wake, hold, away.reconnect], kind: 'standby' };
+  return { steps: [...isolation.wake, blockWritesStep, isolation.reconnect], kind: 'standby' };
 }

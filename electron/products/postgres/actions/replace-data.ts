@@ -5,46 +5,59 @@ import { findFork } from '../copies/find-fork.ts';
 import { endsBefore, timelineOf, type Copy } from '../copies/history.ts';
 import { segmentsOf, type ServedCopy } from '../copies/read-copy.ts';
 
-/** One way to give a node the data of the primary. */
+/** The steps of one method to replace a node's data with that of the primary. */
 export interface Replacement {
-  /** While its server still runs. */
+  /** The steps that run while the node's server is still running. */
   readonly prepare: readonly Step[];
-  /** When it is stopped. They end with its start. */
+  /** The steps that run once the server is stopped. The last of them leaves it running. */
   readonly replace: readonly Step[];
 }
 
-const timeout = 180_000;
-const [fresh, old] = [`${dataFolder}.new`, `${dataFolder}.old`];
+const timeoutMs = 180_000;
+const [newFolder, oldFolder] = [`${dataFolder}.new`, `${dataFolder}.old`];
 
-/** The old data is only deleted when a server runs on the new. */
+/**
+ * Plans the replacement with `pg_basebackup` from the primary at `host`. The old data is only deleted once a server
+ * runs on the new data.
+ */
 export function byCopy(node: string, host: string): Replacement {
   const remove = (...folders: readonly string[]) => asPostgres(node, 'rm', '-rf', ...folders);
   const shell = (line: string) => asPostgres(node, 'sh', '-c', line);
   const stop = `${programs}/pg_ctl stop --pgdata=${dataFolder} --mode=immediate`;
-  const goBack = { undoAtOnce: true, nothingToUndo: () => false, timeout } as const;
+  const rollbackOptions = { undoAtOnce: true, nothingToUndo: () => false, timeout: timeoutMs } as const;
   return {
     prepare: [
-      commandsStep('copy', `Copy the database to ${node}`, [[remove(fresh, old), copyFrom(node, host, fresh)]], {
-        ...goBack,
-        undo: [remove(fresh)],
-      }),
+      commandsStep(
+        'copy',
+        `Copy the database to ${node}`,
+        [[remove(newFolder, oldFolder), copyFrom(node, host, newFolder)]],
+        {
+          ...rollbackOptions,
+          undo: [remove(newFolder)],
+        },
+      ),
     ],
     replace: [
       commandsStep(
         'swap',
         `Start ${node} with the copy`,
-        [[shell(`mv -T ${dataFolder} ${old} && mv -T ${fresh} ${dataFolder}`), startServer(node)]],
+        [[shell(`mv -T ${dataFolder} ${oldFolder} && mv -T ${newFolder} ${dataFolder}`), startServer(node)]],
         {
-          ...goBack,
-          undo: [shell(`test ! -d ${old} || { ${stop}; rm -rf ${dataFolder} && mv -T ${old} ${dataFolder}; }`)],
+          ...rollbackOptions,
+          undo: [
+            shell(`test ! -d ${oldFolder} || { ${stop}; rm -rf ${dataFolder} && mv -T ${oldFolder} ${dataFolder}; }`),
+          ],
         },
       ),
-      commandsStep('tidy', `Delete the old data of ${node}`, [[remove(old)]], { noWayBack: {} }),
+      commandsStep('tidy', `Delete the old data of ${node}`, [[remove(oldFolder)]], { noWayBack: {} }),
     ],
   };
 }
 
-/** @param byCopying the command for the other way, as the remedy */
+/**
+ * Plans the replacement with `pg_rewind` from the primary at `host`.
+ * @param byCopying the command that copies everything instead, which is suggested if `pg_rewind` fails
+ */
 export function byRewind(
   node: string,
   host: string,
@@ -54,17 +67,18 @@ export function byRewind(
     const reason = /pg_rewind: error: (.*)/.exec(output)?.[1];
     return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: byCopying };
   };
-  const trial = commandsStep('try', 'Try pg_rewind without changes', [[rewindTo(node, host, '--dry-run')]], {
+  const dryRunStep = commandsStep('try', 'Try pg_rewind without changes', [[rewindTo(node, host, '--dry-run')]], {
     explain,
   });
   return {
     prepare: [],
     replace: [
-      // A dry run refuses a server that has crashed, and one that was stopped before has nothing to go back to.
-      ...(isStopped ? [] : [trial]),
-      // A server must not start on data that is partly rewound.
+      // Skip the dry run for a server that was already stopped: it refuses one that has crashed, and there is no
+      // running state to roll back to.
+      ...(isStopped ? [] : [dryRunStep]),
+      // This step cannot be rolled back or cancelled, because a server must not start on partly rewound data.
       commandsStep('rejoin', `Rewind and start ${node}`, [[rewindTo(node, host), startServer(node)]], {
-        timeout,
+        timeout: timeoutMs,
         explain,
         noWayBack: { mustFinish: true },
       }),
@@ -73,20 +87,28 @@ export function byRewind(
 }
 
 /**
- * Why `pg_rewind` would fail, or would succeed and leave a standby that never replicates. Null if there is no known
- * reason.
+ * Returns why `pg_rewind` would fail, or would succeed but leave a standby that never replicates. Null if there is no
+ * known reason.
  */
-export async function whyNoRewind(operator: Operator, copy: Copy | null, primary: ServedCopy): Promise<string | null> {
-  if (copy === null) return 'its data cannot be read';
-  const fork = await findFork(operator, copy, primary);
+export async function whyNoRewind(
+  operator: Operator,
+  replicaState: Copy | null,
+  primary: ServedCopy,
+): Promise<string | null> {
+  if (replicaState === null) return 'its data cannot be read';
+  const fork = await findFork(operator, replicaState, primary);
   if (fork === null) return `it is not a copy of ${primary.node}`;
-  // pg_rewind only compares the numbers, and then says that there is nothing to do.
-  if (fork.isTwin === true || (timelineOf(copy) === timelineOf(primary) && fork.index < copy.history.length - 1))
-    return `it has its own timeline ${timelineOf(copy)}, and ${primary.node} has another one with that number`;
+  // Detect two different timelines with the same number. pg_rewind only compares the numbers, and would report that
+  // there is nothing to do.
+  if (
+    fork.isTwin === true ||
+    (timelineOf(replicaState) === timelineOf(primary) && fork.index < replicaState.history.length - 1)
+  )
+    return `it has its own timeline ${timelineOf(replicaState)}, and ${primary.node} has another one with that number`;
   if (fork.mayBeTwin === true) return `it has no write-ahead log in common with ${primary.node} any more`;
-  const needed = endsBefore(copy, fork) ? (copy.end ?? fork.position) : fork.position;
+  const neededPosition = endsBefore(replicaState, fork) ? (replicaState.end ?? fork.position) : fork.position;
   const [oldest] = await segmentsOf(operator, primary);
-  return oldest !== undefined && oldest.begin > needed
+  return oldest !== undefined && oldest.begin > neededPosition
     ? `${primary.node} has removed the write-ahead log that it needs`
     : null;
 }

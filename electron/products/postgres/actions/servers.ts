@@ -6,7 +6,7 @@ import { databaseOf } from '../server-state.ts';
 import { replicaOn, responds } from '../../../core/recipes/promote-by-hand.ts';
 import { refuseBlocked, respondingDatabase, runningNode } from './guards.ts';
 
-/** Nothing restarts a killed server automatically. */
+/** The action that starts the PostgreSQL server of a running node. Nothing restarts a killed server automatically. */
 export const startServerAction = nodeAction({
   info: {
     id: 'start-server',
@@ -16,12 +16,12 @@ export const startServerAction = nodeAction({
     repairs: 'server',
     parameters: [],
   },
-  plan: (asked) => {
-    const node = runningNode(asked);
-    const kind = replicaOn(databaseOf(asked), node)?.kind;
+  plan: (actionRequest) => {
+    const node = runningNode(actionRequest);
+    const kind = replicaOn(databaseOf(actionRequest), node)?.kind;
     if (kind === 'none')
       throw new LabError('input/invalid', `${node} has no data.`, { field: 'node', fix: 'Finish the lab first.' });
-    if (responds(databaseOf(asked), node))
+    if (responds(databaseOf(actionRequest), node))
       throw new LabError('input/invalid', `The server of ${node} is running.`, { field: 'node' });
     return [
       commandsStep('start', `Start the server of ${node}`, [[startServer(node)]]),
@@ -38,7 +38,7 @@ export const startServerAction = nodeAction({
   },
 });
 
-/** Lets a standby fall behind, to watch its lag. */
+/** The action that pauses or resumes WAL replay on a standby, so that users can watch its lag grow. */
 export const replayAction = nodeAction({
   info: {
     id: 'replay',
@@ -56,15 +56,15 @@ export const replayAction = nodeAction({
       },
     ],
   },
-  plan: (asked) => {
-    const { node } = asked;
-    const replica = replicaOn(respondingDatabase(asked, node), node);
+  plan: (actionRequest) => {
+    const { node } = actionRequest;
+    const replica = replicaOn(respondingDatabase(actionRequest, node), node);
     if (replica?.leads === true)
       throw new LabError('input/invalid', `${node} is a primary, so it replays nothing.`, {
         field: 'node',
         fix: 'Choose a standby.',
       });
-    const paused = asked.settings['paused'] === true;
+    const paused = actionRequest.settings['paused'] === true;
     if (!paused) refuseBlocked(replica);
     return [
       commandsStep('replay', `${paused ? 'Pause' : 'Resume'} replay on ${node}`, [

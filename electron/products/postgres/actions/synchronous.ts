@@ -6,7 +6,7 @@ import { anyStandby, sql } from '../commands.ts';
 import { databaseOf } from '../server-state.ts';
 import { responds } from '../../../core/recipes/promote-by-hand.ts';
 
-/** Changes whether commits wait for a standby. */
+/** The action that turns synchronous replication on or off, i.e. whether commits wait for a standby. */
 export const synchronousAction: RecipeAction = {
   info: {
     id: 'synchronous',
@@ -24,11 +24,11 @@ export const synchronousAction: RecipeAction = {
       },
     ],
   },
-  plan: (asked) => {
-    const database = databaseOf(asked);
+  plan: (actionRequest) => {
+    const database = databaseOf(actionRequest);
     const nodes = database.replicas.map(({ node }) => node).filter((node) => responds(database, node));
     if (nodes.length === 0) throw new LabError('node/not-running', 'No server responds.');
-    const value = asked.settings['on'] === true ? anyStandby : '';
+    const value = actionRequest.settings['on'] === true ? anyStandby : '';
     return [
       commandsStep(
         'synchronous',
@@ -39,6 +39,9 @@ export const synchronousAction: RecipeAction = {
   },
 };
 
-/** `ALTER SYSTEM` also works on a standby, and survives its promotion. */
+/**
+ * Builds the command that sets `synchronous_standby_names`. `ALTER SYSTEM` also works on a standby, and survives its
+ * promotion.
+ */
 export const setSynchronous = (node: string, value: string) =>
   sql(node, `ALTER SYSTEM SET synchronous_standby_names = '${value}'`, 'SELECT pg_reload_conf()');

@@ -5,31 +5,38 @@ import { forkOf, type Copy, type Fork, type Timeline } from './history.ts';
 import type { ServedCopy } from './read-copy.ts';
 
 /**
- * As `forkOf`, and checks that a copy's own timeline is really the one that the other copy knows. Two promotions at the
- * same position give the same history file, but the first record of each has the time of its promotion.
+ * Finds the point at which the WAL histories of two replicas diverge. Unlike `computeFork`, it also reads WAL records
+ * to check that the current timeline of `replica` is really the one that `other` knows by that number. Two promotions
+ * at the same position produce the same history file, but the first record of each has the time of its promotion.
  * @throws LabError 'command/timeout'
  */
-export async function findFork(operator: Operator, copy: Copy, other: ServedCopy): Promise<Fork | null> {
-  const fork = forkOf(copy, other);
-  const own = copy.history.at(-1);
-  if (fork === null || own === undefined || fork.isTwin === true) return fork;
-  if (fork.index === 0 || fork.index < copy.history.length - 1) return fork;
-  const isSameAt = async (begin: bigint) => {
-    const at = { number: own.number, begin };
-    const [one, two] = [await firstRecord(operator, copy.node, at), await firstRecord(operator, other.node, at)];
-    return one === '' || two === '' ? null : one === two;
+export async function findFork(operator: Operator, replica: Copy, other: ServedCopy): Promise<Fork | null> {
+  const fork = forkOf(replica, other);
+  const currentTimeline = replica.history.at(-1);
+  if (fork === null || currentTimeline === undefined || fork.isTwin === true) return fork;
+  if (fork.index === 0 || fork.index < replica.history.length - 1) return fork;
+  const hasSameRecord = async (begin: bigint) => {
+    const location = { number: currentTimeline.number, begin };
+    const [record, otherRecord] = [
+      await readFirstRecord(operator, replica.node, location),
+      await readFirstRecord(operator, other.node, location),
+    ];
+    return record === '' || otherRecord === '' ? null : record === otherRecord;
   };
-  // Without that record, `forkOf` has told by the length. That of a crashed primary is unknown, so its last shared
-  // segment is compared.
-  const hasCrashed = copy.isPrimary && copy.end === null;
-  const lastSegment = ((fork.position - 1n) / copy.segmentBytes) * copy.segmentBytes;
-  const isSame = (await isSameAt(own.begin)) ?? (hasCrashed ? await isSameAt(lastSegment) : true);
+  // If the timeline's first record is gone, rely on `computeFork`, which has compared the timeline's length. The length
+  // of a crashed primary's WAL is unknown, so compare the last shared segment instead.
+  const hasCrashed = replica.isPrimary && replica.end === null;
+  const lastSegment = ((fork.position - 1n) / replica.segmentBytes) * replica.segmentBytes;
+  const isSame = (await hasSameRecord(currentTimeline.begin)) ?? (hasCrashed ? await hasSameRecord(lastSegment) : true);
   if (isSame === null) return { ...fork, mayBeTwin: true };
-  return isSame ? fork : { index: fork.index, position: own.begin, isTwin: true };
+  return isSame ? fork : { index: fork.index, position: currentTimeline.begin, isTwin: true };
 }
 
-/** Empty if it cannot be read. */
-async function firstRecord(operator: Operator, node: string, { number, begin }: Timeline): Promise<string> {
+/**
+ * Returns the first WAL record at or after this position as `pg_waldump` prints it, or an empty string if it cannot be
+ * read.
+ */
+async function readFirstRecord(operator: Operator, node: string, { number, begin }: Timeline): Promise<string> {
   const range = [`--timeline=${number}`, `--start=${positionText(begin)}`, '--limit=1'];
   const { stdout } = await operator.attempt(
     asPostgres(node, `${programs}/pg_waldump`, `--path=${walFolder}`, ...range),

@@ -1,38 +1,41 @@
 import { LabError } from '../../../../shared/errors.ts';
 import { readPosition } from '../observe/wal-position.ts';
 
-/** Each promotion starts a timeline. Positions are bytes of the write-ahead log. */
+/**
+ * A PostgreSQL timeline; each promotion starts a new one. `begin`, like all positions here, is a byte offset in the
+ * write-ahead log (WAL).
+ */
 export interface Timeline {
   readonly number: number;
   readonly begin: bigint;
 }
 
-/** How far the data of one node goes. */
+/** The WAL state of one node's replica: its timelines, and how far its data goes. */
 export interface Copy {
   readonly node: string;
-  /** The same for a primary and all copies of it. */
+  /** The system identifier, which a primary and all its replicas share. */
   readonly system: string;
-  /** It accepts writes, or would if it was started. */
+  /** Whether the server accepts writes, or would if it were started. */
   readonly isPrimary: boolean;
-  /** Oldest first. */
+  /** The replica's timelines, the oldest first. */
   readonly history: readonly Timeline[];
-  /** It has no commit after this position. Null if only its write-ahead log can tell, e.g. after a crash. */
+  /** The position after which the replica has no commit. Null if only reading its WAL can tell, e.g. after a crash. */
   readonly end: bigint | null;
   readonly segmentBytes: bigint;
 }
 
 /**
- * Reads the history file of a timeline. It has a line for each earlier one, with the position at which that was left,
- * e.g. `1  0/3000060  no recovery target specified` (PostgreSQL 17, timeline.c). Timeline 1 has no file: pass an empty
- * text.
+ * Parses the history file of the timeline `current`. It has a line for each earlier timeline, with the position at
+ * which that one ended, e.g. `1  0/3000060  no recovery target specified` (PostgreSQL 17, timeline.c). Timeline 1 has
+ * no file: pass an empty text.
  * @throws LabError 'source/unreadable'
  */
 export function readHistory(text: string, current: number): readonly Timeline[] {
   const history: Timeline[] = [];
   let begin = 0n;
   for (const line of text.split('\n').filter((one) => !/^\s*(#|$)/.test(one))) {
-    const [number = '', left = ''] = line.trim().split(/\s+/);
-    const next = readPosition(left);
+    const [number = '', switchPosition = ''] = line.trim().split(/\s+/);
+    const next = readPosition(switchPosition);
     if (next === null || !/^\d+$/.test(number))
       throw new LabError('source/unreadable', `The history of timeline ${current} cannot be read.`, { detail: text });
     history.push({ number: Number(number), begin });
@@ -41,56 +44,65 @@ export function readHistory(text: string, current: number): readonly Timeline[] 
   return [...history, { number: current, begin }];
 }
 
+/** Returns the number of the replica's current timeline. */
 export const timelineOf = ({ history }: Copy): number => history.at(-1)?.number ?? 1;
 
-/** The last point that two copies have in common. */
+/** The last point in the WAL that two replicas have in common. */
 export interface Fork {
-  /** Of the timeline, in the history of both. */
+  /** The index of the last shared timeline in the history of both replicas. */
   readonly index: number;
   readonly position: bigint;
-  /** Each has its own timeline with this number and this beginning. */
+  /** Set if each replica has its own, different timeline with this number and this beginning. */
   readonly isTwin?: true;
-  /** No record is left that would tell. */
+  /** Set if no WAL record is left that would show whether the timelines are twins. */
   readonly mayBeTwin?: true;
 }
 
 /**
- * A stopped primary ends with a checkpoint after `Copy.end`. It has 114 bytes, and can include the header of a page.
+ * An upper bound for the shutdown checkpoint that a stopped primary has after `WalState.end`. The record has 114 bytes,
+ * and can include a page header.
  */
 const lastRecordBytes = 256n;
 
-/** Up to where `other` has everything that `copy` has. Null if they are not copies of the same database. */
-export function forkOf(copy: Copy, other: Copy & { readonly end: bigint }): Fork | null {
-  if (copy.system !== other.system) return null;
-  const differs = copy.history.findIndex(
+/**
+ * Computes from the timeline histories up to which position `other` has everything that `replica` has. Returns null if
+ * they are not replicas of the same database.
+ */
+export function forkOf(replica: Copy, other: Copy & { readonly end: bigint }): Fork | null {
+  if (replica.system !== other.system) return null;
+  const firstDifference = replica.history.findIndex(
     ({ number, begin }, at) => other.history[at]?.number !== number || other.history[at].begin !== begin,
   );
-  const index = (differs === -1 ? copy.history.length : differs) - 1;
-  const common = copy.history[index];
+  const index = (firstDifference === -1 ? replica.history.length : firstDifference) - 1;
+  const common = replica.history[index];
   if (common === undefined) return null;
-  const [left, otherLeft] = [copy.history[index + 1]?.begin, other.history[index + 1]?.begin];
-  // Two standbys that are promoted at the same position get the same timeline, and then write different things to it. A
-  // timeline has only one primary, and that one has all of it.
-  const isOwn = left === undefined && copy.isPrimary;
-  const goesFurther = otherLeft !== undefined && copy.end !== null && otherLeft > copy.end + lastRecordBytes;
-  if (isOwn && (goesFurther || (otherLeft === undefined && other.isPrimary)))
+  const [timelineEnd, otherTimelineEnd] = [replica.history[index + 1]?.begin, other.history[index + 1]?.begin];
+  // Two standbys that are promoted at the same position get the same timeline number, and then write different records
+  // to it. A timeline has only one primary, which has all of it. So if `replica` is the primary of the shared timeline,
+  // and `other` is too or has more of it, they are twins.
+  const isPrimaryOfTimeline = timelineEnd === undefined && replica.isPrimary;
+  const goesFurther =
+    otherTimelineEnd !== undefined && replica.end !== null && otherTimelineEnd > replica.end + lastRecordBytes;
+  if (isPrimaryOfTimeline && (goesFurther || (otherTimelineEnd === undefined && other.isPrimary)))
     return { index, position: common.begin, isTwin: true };
-  const reach = otherLeft ?? other.end;
-  return { index, position: left !== undefined && left < reach ? left : reach };
+  const otherEnd = otherTimelineEnd ?? other.end;
+  return { index, position: timelineEnd !== undefined && timelineEnd < otherEnd ? timelineEnd : otherEnd };
 }
 
-/** Whether it is known without reading its write-ahead log that a copy has nothing after the fork. */
+/** Whether it is certain, without reading its WAL, that a replica has nothing after the fork. */
 export function endsBefore({ history, end }: Copy, { index, position }: Fork): boolean {
   return index === history.length - 1 && end !== null && end <= position;
 }
 
-/** A file of the write-ahead log. */
+/** A segment file of the write-ahead log. */
 export interface Segment {
   readonly timeline: number;
   readonly begin: bigint;
 }
 
-/** The segments among the names in `pg_wal`, e.g. `000000010000000000000003`, oldest position first. */
+/**
+ * Parses the segment names among the files in `pg_wal`, e.g. `000000010000000000000003`, and sorts them by position.
+ */
 export function readSegments(names: readonly string[], segmentBytes: bigint): readonly Segment[] {
   const hex = (name: string, at: number) => BigInt(`0x${name.slice(at, at + 8)}`);
   return names

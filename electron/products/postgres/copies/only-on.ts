@@ -8,42 +8,44 @@ import { endsBefore, type Copy } from './history.ts';
 import { segmentsOf, type ServedCopy } from './read-copy.ts';
 
 /**
- * What one copy has and another lacks, as a sentence without its full stop. Null if that is no commit. Positions alone
- * do not tell: an old primary that comes back writes checkpoints, but has lost nothing.
+ * Describes the commits that `replica` has and `other` lacks, as a sentence without its full stop, or returns null if
+ * there are none. It counts commit records in the write-ahead log after the fork, because positions alone are
+ * misleading: an old primary that comes back writes checkpoints, but has lost nothing.
  * @throws LabError 'command/*'
  */
-export async function onlyOn(operator: Operator, copy: Copy, other: ServedCopy): Promise<string | null> {
-  const fork = await findFork(operator, copy, other);
-  if (fork === null) return `${copy.node} has another database than ${other.node}, with nothing in common`;
-  if (endsBefore(copy, fork)) return null;
-  const segments = await segmentsOf(operator, copy);
+export async function onlyOn(operator: Operator, replica: Copy, other: ServedCopy): Promise<string | null> {
+  const fork = await findFork(operator, replica, other);
+  if (fork === null) return `${replica.node} has another database than ${other.node}, with nothing in common`;
+  if (endsBefore(replica, fork)) return null;
+  const segments = await segmentsOf(operator, replica);
   let commits = 0;
-  let isGone = fork.mayBeTwin === true;
-  for (const [index, { number, begin }] of copy.history.entries()) {
-    const left = copy.history[index + 1]?.begin;
+  let isWalIncomplete = fork.mayBeTwin === true;
+  for (const [index, { number, begin }] of replica.history.entries()) {
+    const timelineEnd = replica.history[index + 1]?.begin;
     const from = index === fork.index ? fork.position : begin;
-    if (index < fork.index || left === from) continue;
-    const own = segments.filter(({ timeline }) => timeline === number);
-    const [oldest, newest] = [own[0], own.at(-1)];
-    if (oldest === undefined || oldest.begin > from) isGone = true;
+    if (index < fork.index || timelineEnd === from) continue;
+    const timelineSegments = segments.filter(({ timeline }) => timeline === number);
+    const [oldest, newest] = [timelineSegments[0], timelineSegments.at(-1)];
+    if (oldest === undefined || oldest.begin > from) isWalIncomplete = true;
     if (oldest === undefined || newest === undefined) continue;
-    const to = left ?? newest.begin + copy.segmentBytes;
+    const to = timelineEnd ?? newest.begin + replica.segmentBytes;
     if (to <= from) continue;
-    // The other copy can end within a commit, and pg_waldump would skip that one if it started there.
-    const start = own.findLast((segment) => segment.begin < from)?.begin ?? oldest.begin;
-    const count = (end: bigint) => countCommits(operator, { node: copy.node, timeline: number, start, end });
-    const all = start < to ? await count(to) : 0;
-    commits += all === 0 || start >= from ? all : all - (await count(from));
+    // Count from the start of a segment and subtract the commits before `from`. The other replica can end within a
+    // commit record, which pg_waldump would skip if it started there.
+    const start = timelineSegments.findLast((segment) => segment.begin < from)?.begin ?? oldest.begin;
+    const count = (end: bigint) => countCommits(operator, { node: replica.node, timeline: number, start, end });
+    const total = start < to ? await count(to) : 0;
+    commits += total === 0 || start >= from ? total : total - (await count(from));
   }
-  const lacks = `that ${other.node} lacks`;
+  const lacksClause = `that ${other.node} lacks`;
   if (commits > 0)
-    return `${copy.node} has ${isGone ? 'at least ' : ''}${commits} committed ${plural(commits, 'transaction', 'transactions')} ${lacks}`;
-  return isGone
-    ? `${copy.node} may have transactions ${lacks}: its write-ahead log since they separated is gone`
+    return `${replica.node} has ${isWalIncomplete ? 'at least ' : ''}${commits} committed ${plural(commits, 'transaction', 'transactions')} ${lacksClause}`;
+  return isWalIncomplete
+    ? `${replica.node} may have transactions ${lacksClause}: its write-ahead log since they separated is gone`
     : null;
 }
 
-interface Stretch {
+interface WalRange {
   readonly node: string;
   readonly timeline: number;
   readonly start: bigint;
@@ -51,18 +53,19 @@ interface Stretch {
 }
 
 /**
- * How pg_waldump 17 says that the log ends before `--end`. It prints its table first, unless there is no such record.
+ * Matches the error of pg_waldump 17 when the log ends before `--end`. It still prints its statistics first, unless it
+ * found no record.
  */
 export const endOfLog = /error in WAL record at|could not find a valid record after/;
 
-async function countCommits(operator: Operator, { node, timeline, start, end }: Stretch): Promise<number> {
+async function countCommits(operator: Operator, { node, timeline, start, end }: WalRange): Promise<number> {
   const range = [`--timeline=${timeline}`, `--start=${positionText(start)}`, `--end=${positionText(end)}`];
   const { exitCode, stdout, stderr } = await operator.attempt(
     asPostgres(node, `${programs}/pg_waldump`, `--path=${walFolder}`, ...range, '--rmgr=Transaction', '--stats=record'),
   );
   if (exitCode !== 0 && !endOfLog.test(stderr))
     throw new LabError('source/unreadable', `The write-ahead log of ${node} cannot be read.`, { detail: stderr });
-  // E.g. `Transaction/COMMIT      2 (100.00)`
+  // A row of the statistics is e.g. `Transaction/COMMIT      2 (100.00)`.
   const rows = [...stdout.matchAll(/^Transaction\/(?:COMMIT|COMMIT_PREPARED|PREPARE) +(\d+)/gm)];
   return rows.reduce((sum, [, count]) => sum + Number(count), 0);
 }

@@ -10,42 +10,42 @@ import { withoutPath } from '../../../engines/nodes/byte-stream.ts';
 const firstTable = (condition: string) => `(SELECT oid::regclass::text FROM pg_class
   WHERE oid >= 16384 AND relkind IN ('r', 'p') AND relpersistence <> 't' AND relname <> 'quorate_canary' AND ${condition} LIMIT 1)`;
 
-/** What this session may write. Objects of users have ids from 16384 (`FirstNormalObjectId`). */
+/** The query for what this session may write. User objects have OIDs from 16384 (`FirstNormalObjectId`). */
 const rightsQuery = `SELECT current_setting('transaction_read_only')::bool AS "isReadOnly",
   coalesce(has_schema_privilege(current_schema(), 'CREATE'), false) AS "mayCreate",
   ${firstTable("has_schema_privilege(relnamespace, 'USAGE') AND has_any_column_privilege(oid, 'INSERT')")} AS writable,
   ${firstTable('relowner = quote_ident(current_user)::regrole')} AS own,
   has_table_privilege('pg_settings', 'UPDATE') AS "mayLock"`;
 
-const rights = v.object({
+const rightsSchema = v.object({
   isReadOnly: v.boolean(),
   mayCreate: v.boolean(),
-  /** A table into which it may insert. */
+  /** A table into which the role may insert, or null. */
   writable: v.nullable(v.string()),
-  /** One that it owns. */
+  /** A table that the role owns, or null. */
   own: v.nullable(v.string()),
   mayLock: v.boolean(),
 });
 
 /**
- * The server checks this like any write. As it finds no row, it gets no transaction id, and it locks no table of the
- * user.
+ * A statement that the server checks like any write. It finds no row, so it uses no transaction ID, and it locks no
+ * user table.
  */
 const emptyWrite = 'SELECT FROM pg_settings WHERE false FOR UPDATE';
 
 /**
- * The statements of a write that is not committed. A real one costs a transaction id and write-ahead log, so it is only
- * tried if it is expected to fail. Then the error is the one that clients get. A role that may fill tables but not
- * create them counts as able to write.
+ * Returns the statements that test whether a session with these rights can write, without committing anything. A real
+ * write costs a transaction ID and write-ahead log, so it is only tried if it is expected to fail, to get the error
+ * that clients get. A role that may fill tables but not create them counts as able to write.
  */
 export function writeFor({
   isReadOnly,
   mayCreate,
   writable,
-  own,
+  own: ownedTable,
   mayLock,
-}: v.InferOutput<typeof rights>): readonly string[] {
-  const table = writable ?? own;
+}: v.InferOutput<typeof rightsSchema>): readonly string[] {
+  const table = writable ?? ownedTable;
   const isAllowed = !isReadOnly && (table === null ? mayCreate : writable !== null);
   if (isAllowed) return mayLock ? [emptyWrite] : [];
   return [
@@ -55,48 +55,54 @@ export function writeFor({
   ];
 }
 
-/** `ClientProbe.attempt` for PostgreSQL. */
+/**
+ * Creates `ClientProbe.attempt` for PostgreSQL: a function that logs in to a server as the lab's clients do, and tests
+ * a write. It rejects with the error that a client would get.
+ */
 export function attemptAs(clients: Clients): (attempt: Attempt) => Promise<void> {
-  // The wrong choice leaves a line in the server's log, so the right one is kept.
+  // The routes that need TLS. The choice is remembered, because each wrong one leaves a line in the server's log.
   const needsTls = new Set<string>();
   return async (attempt) => {
-    const way = `${attempt.from} ${attempt.address}`;
-    const tls = needsTls.has(way);
+    const route = `${attempt.from} ${attempt.address}`;
+    const tls = needsTls.has(route);
     try {
-      await session(clients, attempt, tls);
-    } catch (first) {
-      if (!(first instanceof LabError) || !mayBeEncryption(first.message)) throw first;
+      await runSession(clients, attempt, tls);
+    } catch (firstError) {
+      if (!(firstError instanceof LabError) || !mayBeEncryption(firstError.message)) throw firstError;
       try {
-        await session(clients, attempt, !tls);
-      } catch (second) {
-        if (second instanceof LabError && mayBeEncryption(second.message))
-          throw first.code === 'source/unreadable' ? first : second;
-        throw second;
+        await runSession(clients, attempt, !tls);
+      } catch (secondError) {
+        if (secondError instanceof LabError && mayBeEncryption(secondError.message))
+          throw firstError.code === 'source/unreadable' ? firstError : secondError;
+        throw secondError;
       }
-      needsTls[tls ? 'delete' : 'add'](way);
+      needsTls[tls ? 'delete' : 'add'](route);
     }
   };
 }
 
-/** The time limit is for each silence, since a login takes five round trips and a slow link is not a broken one. */
-async function session(clients: Clients, attempt: Attempt, tls: boolean): Promise<void> {
-  const { sockets, address, timeout, writes } = attempt;
-  const seconds = Math.ceil(timeout / 1000);
+/**
+ * Runs one login and test write. The timeout restarts whenever data arrives, because a login takes five round trips and
+ * a slow link is not a broken one.
+ */
+async function runSession(clients: Clients, attempt: Attempt, tls: boolean): Promise<void> {
+  const { sockets, address, timeout: timeoutMs, writes } = attempt;
+  const timeoutSeconds = Math.ceil(timeoutMs / 1000);
   let stopTimer = () => {};
-  const listen = () => {
+  const restartTimer = () => {
     stopTimer();
-    stopTimer = nodeTimers.after(timeout, () =>
-      stream.destroy(new LabError('source/silent', `no answer within ${seconds} s`)),
+    stopTimer = nodeTimers.after(timeoutMs, () =>
+      stream.destroy(new LabError('source/silent', `no answer within ${timeoutSeconds} s`)),
     );
   };
-  const stream = sockets.stream(`peer:${address} ${seconds}`, listen);
-  listen();
-  const login = { user: clients.name, database: clients.name, password: () => passwordOf(clients, attempt), tls };
+  const stream = sockets.stream(`peer:${address} ${timeoutSeconds}`, restartTimer);
+  restartTimer();
+  const login = { user: clients.name, database: clients.name, password: () => readPassword(clients, attempt), tls };
   const client = new PostgresClient(stream, login, () => undefined);
-  const query = (statement: string) => client.query(statement, [], timeout * 5);
+  const query = (statement: string) => client.query(statement, [], timeoutMs * 5);
   try {
     const { rows } = await query(writes ? rightsQuery : '');
-    for (const statement of writes ? writeFor(v.parse(rights, rows[0])) : []) await query(statement);
+    for (const statement of writes ? writeFor(v.parse(rightsSchema, rows[0])) : []) await query(statement);
   } catch (error) {
     throw error instanceof LabError ? withoutPath(error) : error;
   } finally {
@@ -105,9 +111,12 @@ async function session(clients: Clients, attempt: Attempt, tls: boolean): Promis
   }
 }
 
-async function passwordOf(clients: Clients, { sockets, node, from, address, timeout }: Attempt): Promise<string> {
+async function readPassword(
+  clients: Clients,
+  { sockets, node, from, address, timeout: timeoutMs }: Attempt,
+): Promise<string> {
   const path = `${clients.needsPrivateFile ? 'private' : 'file'}:${clients.passwordFile}`;
-  const file = await readFile(sockets, path, timeout).catch((error: unknown) => {
+  const file = await readFile(sockets, path, timeoutMs).catch((error: unknown) => {
     // oxlint-disable-next-line quorate/own-words -- the words of the C library
     if (!(error instanceof LabError) || !/Operation not permitted/.test(error.message)) throw error;
     throw new LabError('source/unreadable', `${clients.passwordFile} on ${from} has group or world access`, {

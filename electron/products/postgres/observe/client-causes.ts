@@ -6,25 +6,28 @@ import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { clientSetting, type ServerReport } from './report.ts';
 import { allowLine, psqlLine, restartLine, setLine, typed } from './typed.ts';
 
-/** Who has refused a client. */
+/** The context in which a PostgreSQL server has refused a client. */
 export interface Refusing {
   readonly clients: Clients;
-  /** Of the server that has refused. */
+  /** The report of the server that refused the client. */
   readonly report: ServerReport;
-  /** Roles and databases are changed there. */
+  /** The node with the primary, on which roles and databases are changed. */
   readonly primary: string;
 }
 
-/** The repair for what a client got. The patterns are messages of PostgreSQL 17. */
-export function clientAdvice({ node, address, quote, error }: Failure, refusing: Refusing): Advice {
-  const { clients, report, primary } = refusing;
+/**
+ * Returns the advice for the error that a client got from a PostgreSQL server. The patterns are messages of PostgreSQL
+ * 17.
+ */
+export function clientAdvice({ node, address, quote, error }: Failure, context: Refusing): Advice {
+  const { clients, report, primary } = context;
   const { name, passwordFile, recreate = { fix: `The role or the database ${name} does not exist.` } } = clients;
-  const change = (lead: string, statement: string) => () => typed(lead, primary, psqlLine(statement));
-  const known: readonly KnownCause[] = [
+  const adviseSql = (lead: string, statement: string) => () => typed(lead, primary, psqlLine(statement));
+  const knownCauses: readonly KnownCause[] = [
     { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
-    { pattern: /in a read-only transaction/, advice: () => readOnlyAdvice(refusing) },
+    { pattern: /in a read-only transaction/, advice: () => readOnlyAdvice(context) },
     { pattern: /pg_hba\.conf/, advice: () => typed(`Allow ${name} in pg_hba.conf`, node, allowLine(name, name)) },
-    { pattern: /^password authentication failed/, advice: () => passwordAdvice(refusing) },
+    { pattern: /^password authentication failed/, advice: () => passwordAdvice(context) },
     {
       reason: 'no-password',
       advice: () => ({ fix: `Put the password of ${name} into ${passwordFile} on ${quote.node}.` }),
@@ -33,11 +36,11 @@ export function clientAdvice({ node, address, quote, error }: Failure, refusing:
       reason: 'open-password-file',
       advice: () => typed('libpq ignores such a file', quote.node, `chmod 600 ${passwordFile}`),
     },
-    { pattern: /is not permitted to log in/, advice: change('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
+    { pattern: /is not permitted to log in/, advice: adviseSql('Let the role log in', `ALTER ROLE ${name} LOGIN`) },
     {
       pattern: /^too many connections for (role|database)/,
       advice: ([, kind = '']) =>
-        change(
+        adviseSql(
           `End some sessions, or lift the limit of the ${kind}`,
           `ALTER ${kind.toUpperCase()} ${name} CONNECTION LIMIT -1`,
         )(),
@@ -51,11 +54,11 @@ export function clientAdvice({ node, address, quote, error }: Failure, refusing:
     { pattern: /^(?:database|role) "\w+" does not exist/, advice: () => recreate },
     {
       pattern: /is not currently accepting connections/,
-      advice: change('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
+      advice: adviseSql('Open the database', `ALTER DATABASE ${name} ALLOW_CONNECTIONS true`),
     },
     {
       pattern: /^permission denied for database/,
-      advice: change('Let the role connect', `GRANT CONNECT ON DATABASE ${name} TO ${name}`),
+      advice: adviseSql('Let the role connect', `GRANT CONNECT ON DATABASE ${name} TO ${name}`),
     },
     {
       pattern: /^permission denied for (schema|table) ([a-z_]\w*)$/,
@@ -69,10 +72,13 @@ export function clientAdvice({ node, address, quote, error }: Failure, refusing:
       advice: () => listenAdvice(node, address.split(':')[1] ?? '', report) ?? unknownCause(),
     },
   ];
-  return explain(quote, known, error.reason);
+  return explain(quote, knownCauses, error.reason);
 }
 
-/** Null if the server listens at this address, so that something else refuses the connections. */
+/**
+ * Returns the advice for a server that listens on another port or address than clients use. Returns null if it listens
+ * there, so that something else refuses the connections.
+ */
 export function listenAdvice(node: string, host: string, { listen, port }: ServerReport): Advice | null {
   if (port !== 5432)
     return typed(`The server listens on port ${port}`, node, `PGPORT=${port} ${restartLine(['port', 5432])}`);
@@ -81,20 +87,27 @@ export function listenAdvice(node: string, host: string, { listen, port }: Serve
   return typed(`listen_addresses is '${listen}'`, node, restartLine(['listen_addresses', "'*'"]));
 }
 
+/**
+ * Finds the level at which `default_transaction_read_only` is on (server, database or role), and advises how to turn it
+ * off there.
+ */
 function readOnlyAdvice({ clients: { name }, report, primary }: Refusing): Advice {
   const setting = 'default_transaction_read_only';
-  const own = clientSetting(report, setting);
-  if (own === undefined)
+  const override = clientSetting(report, setting);
+  if (override === undefined)
     return report.readOnly ? typed(`${setting} is on`, primary, setLine(setting, 'off')) : unknownCause();
-  const role = own.forRole ? `ROLE ${name}${own.forDatabase ? ` IN DATABASE ${name}` : ''}` : 'ROLE ALL';
-  const target = own.forDatabase && !own.forRole ? `DATABASE ${name}` : role;
-  const whom = own.forRole ? `the role ${name}` : own.forDatabase ? `the database ${name}` : 'all roles';
-  // The superuser's own session can be read-only, too.
-  const first = report.readOnly || target === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
-  return typed(`${setting} is on for ${whom}`, primary, psqlLine(...first, `ALTER ${target} RESET ${setting}`));
+  const role = override.forRole ? `ROLE ${name}${override.forDatabase ? ` IN DATABASE ${name}` : ''}` : 'ROLE ALL';
+  const target = override.forDatabase && !override.forRole ? `DATABASE ${name}` : role;
+  const scope = override.forRole ? `the role ${name}` : override.forDatabase ? `the database ${name}` : 'all roles';
+  // The superuser's own session can be read-only too, so it must first turn the setting off for itself.
+  const preamble = report.readOnly || target === 'ROLE ALL' ? [`SET ${setting} = off`] : [];
+  return typed(`${setting} is on for ${scope}`, primary, psqlLine(...preamble, `ALTER ${target} RESET ${setting}`));
 }
 
-/** The server tells a client the same for a wrong password, an expired one, and a role that does not exist. */
+/**
+ * Finds out why authentication failed. The server gives a client the same error for a wrong password, an expired one,
+ * and a role that does not exist.
+ */
 function passwordAdvice({ clients, report, primary }: Refusing): Advice {
   const { name, passwordFile, printPassword, recreate } = clients;
   if (!report.client.exists) return recreate ?? { fix: `The role ${name} does not exist.` };

@@ -9,17 +9,20 @@ import { clientAdvice } from './client-causes.ts';
 import type { Clients } from './clients.ts';
 import type { ServerFacts } from './database-view.ts';
 
-/** Milliseconds that a deploy may need from the start of the first server until the clients' database exists. */
-const creation = 6000;
+/** The time that a deployment may need from the start of the first server until the clients' database exists. */
+const databaseCreationMs = 6000;
 
-type Judge = (database: DatabaseView, servers: readonly ServerFacts[], lasts: Lasts) => Probed;
+type ApplyProbes = (database: DatabaseView, servers: readonly ServerFacts[], lasts: Lasts) => Probed;
 
-/** Tries each server as these clients do. @returns a function that adds what they get to the database */
-export function watchClients(lab: ObservedLab, clients: Clients): Judge {
+/**
+ * Starts probing each PostgreSQL server as the lab's clients would use it.
+ * @returns a function that adds the probes' results to the database view
+ */
+export function watchClients(lab: ObservedLab, clients: Clients): ApplyProbes {
   let servers: readonly ServerFacts[] = [];
   let primary: string | null = null;
   let isSetUp = false;
-  const reportOf = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
+  const findReport = (node: string | null) => servers.find((one) => one.node.name === node)?.report ?? null;
   const canRunOn = (node: string) =>
     clients.canRunOn?.(node) ??
     servers.some((one) => one.node.name === node && (one.answers || one.absence === 'stopped'));
@@ -28,14 +31,14 @@ export function watchClients(lab: ObservedLab, clients: Clients): Judge {
       ({ node: { name, state, detached } }) =>
         name !== server && state === 'running' && detached.length === 0 && canRunOn(name),
     );
-  const judge = probeClients(lab, {
+  const applyProbes = probeClients(lab, {
     addressOf: ({ node, address }) => {
       if (!isSetUp || address === null) return null;
       return clients.useLoopback === true && isAlone(node) ? 'tcp:127.0.0.1:5432' : `tcp:${address}`;
     },
     attempt: attemptAs(clients),
     explain: (failure) => {
-      const report = reportOf(failure.node);
+      const report = findReport(failure.node);
       return report === null || primary === null ? unknownCause() : clientAdvice(failure, { clients, report, primary });
     },
     canRunOn,
@@ -43,29 +46,29 @@ export function watchClients(lab: ObservedLab, clients: Clients): Judge {
   return (database, facts, lasts) => {
     servers = facts;
     primary = quorumOf(database).leader;
-    // A login before the database exists would leave an error in the log of every new lab. Other nodes are set up after
-    // it.
-    const databases = reportOf(primary)?.databases;
+    // Do not probe before the clients' database exists, or every new lab would have an error in its log. Other nodes
+    // are set up after it is created, so they also show that it should exist.
+    const databases = findReport(primary)?.databases;
     isSetUp ||=
       databases !== undefined &&
       (databases.some(({ name }) => name === clients.name) ||
         servers.some(({ node }) => node.name !== primary && canRunOn(node.name)) ||
-        (servers.length === 1 && lasts('no database', creation)));
-    return tidied(judge(database), primary);
+        (servers.length === 1 && lasts('no database', databaseCreationMs)));
+    return deduplicateRefusals(applyProbes(database), primary);
   };
 }
 
 /**
- * Roles and databases are replicated, so a standby that refuses clients in the words of the primary needs no warning of
- * its own.
+ * Marks a primary that refuses clients, and drops the warnings of standbys that refuse with the same error as the
+ * primary. Roles and databases are replicated, so those have the same cause.
  */
-function tidied({ database, warnings }: Probed, primary: string | null): Probed {
-  const words = warnings.find(({ node, code }) => node === primary && code === 'client/refused')?.quote?.text;
+function deduplicateRefusals({ database, warnings }: Probed, primary: string | null): Probed {
+  const primaryError = warnings.find(({ node, code }) => node === primary && code === 'client/refused')?.quote?.text;
   const replicas = database.replicas.map((one) =>
     one.node === primary && one.refusesClients !== undefined ? { ...one, status: 'clients cannot write' } : one,
   );
   return {
     database: { ...database, replicas },
-    warnings: warnings.filter(({ node, quote }) => node === primary || quote?.text !== words),
+    warnings: warnings.filter(({ node, quote }) => node === primary || quote?.text !== primaryError),
   };
 }

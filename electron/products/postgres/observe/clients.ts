@@ -1,21 +1,25 @@
 import type { Advice } from '../../../../shared/verdict/remedy.ts';
 
-/** The clients of a recipe's database. */
+/** Describes the clients of a recipe's PostgreSQL database, so that the observer can log in as they do. */
 export interface Clients {
-  /** Of their role, and of their database. */
+  /** The name of their role and of their database. */
   readonly name: string;
-  /** The file in their nodes that has their password. */
+  /** The path of the file on their nodes that has their password. */
   readonly passwordFile: string;
-  /** They ignore that file if others have any right to it, as libpq does. */
+  /** Set if they ignore that file when other users have any access to it, as libpq does. */
   readonly needsPrivateFile?: true;
-  /** @param hosts the name and the address of the server @returns null if the file has no password for it */
+  /**
+   * Finds their password in the text of the password file.
+   * @param hosts the name and the address of the server
+   * @returns null if the file has no password for that server
+   */
   passwordIn(text: string, hosts: readonly string[]): string | null;
   /** A shell command that prints the password, for advice. */
   readonly printPassword: string;
-  /** Without this, they run on every node with a copy. */
+  /** Whether clients run on this node. By default, they run on every node with a replica. */
   canRunOn?(node: string): boolean;
-  /** On the server's own node they connect to `localhost`. */
+  /** Set if they connect to `localhost` on the server's own node. */
   readonly useLoopback?: true;
-  /** How to get their role or their database back. */
+  /** The advice for recreating their role or their database. */
   readonly recreate?: Advice;
 }

@@ -10,7 +10,7 @@ import type { Stop } from './stop-reason.ts';
 import { streamOf } from './stream.ts';
 import { restartLine, typed } from './typed.ts';
 
-/** What is known about the server of one node. */
+/** Everything that is known about the PostgreSQL server of one node. */
 export interface ServerFacts {
   readonly node: WatchedNode;
   readonly answers: boolean;
@@ -21,46 +21,47 @@ export interface ServerFacts {
   readonly refusal: string | null;
   readonly report: ServerReport | null;
   readonly lastAnswerAt: Millis | null;
-  /** Why it is stopped. */
+  /** Why the server is stopped. */
   readonly stop?: Stop | null;
   /** See `ServerSource.hasLostData`. */
   readonly hasLostData?: boolean;
   readonly lowDisk?: LowDisk | null;
-  /** See `withStalls`. */
+  /** Whether the server is stalled, see `withStalls`. */
   readonly isStalled?: boolean;
 }
 
+/** Maps between the nodes of a lab and their addresses. */
 export interface AddressBook {
-  /** The node with this address or name. Null if no node of the lab has it. */
+  /** Returns the node with this address or name, or null if no node of the lab has it. */
   readonly nodeAt: (host: string) => string | null;
-  /** Address of a node, e.g. `172.28.31.11`. */
+  /** Returns the address of a node, e.g. `172.28.31.11`. */
   readonly addressOf: (node: string) => string | null;
-  /** Whether a cut link keeps the servers of two nodes apart. */
+  /** Whether the link between the servers of two nodes is cut. */
   readonly isCut?: (a: string, b: string) => boolean;
 }
 
 /**
- * Combines the reports of all servers. The primary knows how far its standbys are, and the standbys whether they are
- * still connected. If a server does not respond, its replica has the last known values, `answers` is false, and `kind`
- * is the reason.
+ * Builds the replicas of the PostgreSQL database from the reports of all servers. The primary knows the lag of its
+ * standbys, and each standby knows whether it is still connected. If a server does not respond, its replica has the
+ * last known values, `answers` is false, and `kind` gives the reason.
  */
-export function readReplicas(all: readonly ServerFacts[], place: AddressBook): readonly Replica[] {
-  return all.map((facts) => replicaOf(facts, all, place));
+export function readReplicas(servers: readonly ServerFacts[], addressBook: AddressBook): readonly Replica[] {
+  return servers.map((facts) => buildReplica(facts, servers, addressBook));
 }
 
-function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: AddressBook): Replica {
+function buildReplica(facts: ServerFacts, servers: readonly ServerFacts[], addressBook: AddressBook): Replica {
   const { node, report, asking } = facts;
-  const kind = kindOf(facts);
+  const kind = classifyReplica(facts);
   const isPrimary = facts.startsAsPrimary ?? (report === null ? null : !report.recovery);
-  const impaired = kind === 'standby' ? impairmentOf(facts, all) : null;
+  const impaired = kind === 'standby' ? findImpairment(facts, servers) : null;
   const source = report?.primary ?? null;
-  const sourceNode = source === null ? null : place.nodeAt(source);
-  const address = place.addressOf(node.name);
+  const sourceNode = source === null ? null : addressBook.nodeAt(source);
+  const address = addressBook.addressOf(node.name);
   return replicaWith({
     node: node.name,
     kind,
     role: isPrimary === null ? null : isPrimary ? 'primary' : 'standby',
-    status: statusOf(facts),
+    status: describeStatus(facts),
     leads: isPrimary,
     votes: report === null ? null : false,
     term: report?.timeline ?? null,
@@ -80,7 +81,7 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
             behind: null,
             exclude: [],
             cascades: true as const,
-            ...streamOf(facts, sourceNode, all, place.nodeAt),
+            ...streamOf(facts, sourceNode, servers, addressBook.nodeAt),
             ...(report.paused ? { paused: true as const } : {}),
           },
         }),
@@ -92,41 +93,44 @@ function replicaOf(facts: ServerFacts, all: readonly ServerFacts[], place: Addre
   });
 }
 
-/** Why a standby that responds cannot take over. */
-function impairmentOf(
+/**
+ * Returns why a standby that responds cannot take over, or null if it can: limits such as `max_connections` that are
+ * lower than the primary's, a stall, or a full disk.
+ */
+function findImpairment(
   { node, report, isStalled, lowDisk }: ServerFacts,
-  all: readonly ServerFacts[],
+  servers: readonly ServerFacts[],
 ): Impairment | null {
-  const primaries = all.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
-  // In a split, the settings of the other side do not count.
-  const needed = { ...(primaries.length === 1 ? primaries[0]?.limits : {}) };
+  const primaries = servers.flatMap((one) => (one.answers && one.report?.recovery === false ? [one.report] : []));
+  // In a split brain, ignore the primaries' settings, because those of the other side do not apply.
+  const neededLimits = { ...(primaries.length === 1 ? primaries[0]?.limits : {}) };
   for (const [name, value] of Object.entries(report?.neededLimits ?? {}))
-    needed[name] = Math.max(needed[name] ?? 0, value);
-  const low = Object.entries(needed).filter(([name, value]) => (report?.limits[name] ?? value) < value);
-  if (low.length === 0 && isStalled === true) return stalled(node.name);
-  if (low.length === 0) return lowDisk == null ? null : full(node.name, lowDisk);
-  const differences = low.map(([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`);
+    neededLimits[name] = Math.max(neededLimits[name] ?? 0, value);
+  const tooLow = Object.entries(neededLimits).filter(([name, value]) => (report?.limits[name] ?? value) < value);
+  if (tooLow.length === 0 && isStalled === true) return stalledImpairment(node.name);
+  if (tooLow.length === 0) return lowDisk == null ? null : fullDiskImpairment(node.name, lowDisk);
+  const differences = tooLow.map(([name, value]) => `${name} is ${report?.limits[name]}, but ${value} on its primary`);
   return {
     cause: 'blocked',
     message: `The standby on ${node.name} cannot take over, and replays nothing: ${differences.join('; ')}`,
-    ...typed('Raise the setting', node.name, restartLine(...low)),
+    ...typed('Raise the setting', node.name, restartLine(...tooLow)),
     ...(report?.limitsQuote == null ? {} : { quote: report.limitsQuote }),
   };
 }
 
-const full = (node: string, disk: LowDisk): Impairment => ({
+const fullDiskImpairment = (node: string, disk: LowDisk): Impairment => ({
   cause: 'cannot-write',
   message: `The standby on ${node} cannot take over: ${sentenceOf(disk)}`,
   fix: roomAdvice(node, disk),
 });
 
-const stalled = (node: string): Impairment => ({
+const stalledImpairment = (node: string): Impairment => ({
   cause: 'behind',
   message: `The standby on ${node} does not confirm new writes`,
   ...unknownCause(`Check the network, the disk and the process \`walreceiver\` of ${node}.`),
 });
 
-function kindOf({ node, answers, absence, report }: ServerFacts): ReplicaKind {
+function classifyReplica({ node, answers, absence, report }: ServerFacts): ReplicaKind {
   if (node.state === 'paused') return 'frozen';
   if (node.state === 'stopped' || node.state === 'gone') return 'gone';
   if (node.state !== 'running') return 'unknown';
@@ -134,8 +138,11 @@ function kindOf({ node, answers, absence, report }: ServerFacts): ReplicaKind {
   return report?.recovery === false ? 'active' : 'standby';
 }
 
-/** The standby's own word, e.g. `streaming`, or why the server accepts no sessions. */
-function statusOf({ refusal, report }: ServerFacts): string | null {
+/**
+ * Returns the status text of a replica: the state of a standby's WAL receiver, e.g. `streaming`, or why the server
+ * accepts no sessions.
+ */
+function describeStatus({ refusal, report }: ServerFacts): string | null {
   if (refusal !== null) return refusal;
   if (report === null) return null;
   if (!report.recovery) return 'accepts writes';

@@ -2,21 +2,24 @@ import type { EntitiesView, EntityView } from '../../../../shared/model/entity.t
 import type { ServerFacts } from './database-view.ts';
 
 /**
- * The databases and login roles, as the primary lists them. In a split, those of both sides. Without a primary, those
- * of a standby.
+ * Builds the views of PostgreSQL's databases and login roles, as the primary lists them. In a split brain, it lists
+ * those of all primaries, and without a primary those of a standby.
  */
-export function readEntities(all: readonly ServerFacts[]): EntitiesView {
-  const known = all.filter(({ report }) => report !== null);
+export function readEntities(servers: readonly ServerFacts[]): EntitiesView {
+  const withReport = servers.filter(({ report }) => report !== null);
   const rank = ({ answers, report }: ServerFacts) => (answers ? 2 : 0) + (report?.recovery === false ? 1 : 0);
-  const [best] = known.toSorted((a, b) => rank(b) - rank(a));
+  const [best] = withReport.toSorted((a, b) => rank(b) - rank(a));
   const report = best?.report ?? null;
-  const primaries = known.filter((one) => one !== best && one.answers && one.report?.recovery === false);
-  const reports = [best, ...primaries].flatMap((one) => one?.report ?? []);
-  // A standby that is behind, or on the other side of a split, may lack an object.
+  const otherPrimaries = withReport.filter((one) => one !== best && one.answers && one.report?.recovery === false);
+  const reports = [best, ...otherPrimaries].flatMap((one) => one?.report ?? []);
+  // List only the servers that have the object: a standby that lags, or is on the other side of a split brain, may lack
+  // it.
   const holders = (kind: string, name: string) =>
-    known
-      .filter(({ answers, report: own }) => answers && own?.system === report?.system)
-      .filter(({ report: own }) => (kind === 'role' ? own?.roles : own?.databases)?.some((one) => one.name === name))
+    withReport
+      .filter(({ answers, report: serverReport }) => answers && serverReport?.system === report?.system)
+      .filter(({ report: serverReport }) =>
+        (kind === 'role' ? serverReport?.roles : serverReport?.databases)?.some((one) => one.name === name),
+      )
       .map(({ node }) => ({ node: node.name, state: null }));
   const entity = (kind: string, name: string, label: string, value: string): EntityView => ({
     kind,
@@ -33,15 +36,15 @@ export function readEntities(all: readonly ServerFacts[]): EntitiesView {
     answers: best?.answers === true,
     replicated: true,
     entities: [
-      ...once(reports.flatMap(({ databases }) => databases)).map(({ name, owner }) =>
+      ...uniqueByName(reports.flatMap(({ databases }) => databases)).map(({ name, owner }) =>
         entity('database', name, 'Owner', owner),
       ),
-      ...once(reports.flatMap(({ roles }) => roles)).map(({ name, replication, superuser }) =>
+      ...uniqueByName(reports.flatMap(({ roles }) => roles)).map(({ name, replication, superuser }) =>
         entity('role', name, 'For', superuser ? 'administration' : replication ? 'replication' : 'clients'),
       ),
     ],
   };
 }
 
-const once = <T extends { readonly name: string }>(all: readonly T[]) =>
-  all.filter(({ name }, index) => all.findIndex((one) => one.name === name) === index);
+const uniqueByName = <T extends { readonly name: string }>(items: readonly T[]) =>
+  items.filter(({ name }, index) => items.findIndex((one) => one.name === name) === index);

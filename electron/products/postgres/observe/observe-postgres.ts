@@ -17,96 +17,105 @@ import { ServerSource } from './server-source.ts';
 import { linkCommands } from './stream.ts';
 import { postgresWarnings } from './warnings.ts';
 
-/** How a recipe calls its database. */
+/** The ID and the titles that a recipe gives its PostgreSQL database. */
 export type PostgresSubject = Pick<DatabaseView, 'id' | 'title' | 'short'>;
 
 const port = 5432;
 
-/** Milliseconds. */
-const commandLimit = 5000;
-
-/** Milliseconds after the first answers in which a server that hung from the beginning is found. */
-const firstLook = 6000;
+/** The timeout for a command in a node. */
+const commandTimeoutMs = 5000;
 
 /**
- * Milliseconds. A working standby confirms a write within a few, but a slow link must not count as a broken one. A
- * primary has already missed its time limit before this begins.
+ * How long after the initial poll a view may wait for the stall detection, which finds a server that has hung from the
+ * beginning.
  */
-const limits = { standby: 4000, primary: 2000 };
+const initialStallWaitMs = 6000;
 
-/** Watches a primary and its standbys. */
+/**
+ * How long a server must make no progress before it counts as stalled. A working standby confirms a write within
+ * milliseconds, but a slow link must not count as a broken one. A primary has already missed its response timeout
+ * before this time begins.
+ */
+const stallThresholdMs = { standby: 4000, primary: 2000 };
+
+/**
+ * Starts observing a PostgreSQL primary and its standbys: polls each server, probes it as a client, and derives the
+ * database view and the warnings.
+ */
 export function watchPostgres(lab: ObservedLab, subject: PostgresSubject, clients: Clients): Watch {
   const { nodes } = lab;
   const sources = lab.sources((options, { id }) => {
     const exec = (command: readonly string[]) =>
-      lab.engine.exec(id, command, { timeout: commandLimit * options.sockets.timeoutFactor });
+      lab.engine.exec(id, command, { timeout: commandTimeoutMs * options.sockets.timeoutFactor });
     return new ServerSource({ ...options, exec }, clients.name);
   });
-  // Whoever sets up the servers by hand also chooses the clients.
-  const asClients = forms(lab.request) ? watchClients(lab, clients) : null;
+  // Do not probe as a client if the user sets up the servers by hand, because the clients are then unknown.
+  const applyClientProbes = forms(lab.request) ? watchClients(lab, clients) : null;
   const stalls = new Lasting(lab.changed);
   lab.add({
-    // A busy standby is always behind, and each time at a new position. That must not keep a view waiting forever.
+    // Limit the wait: a busy standby is always behind, each time at a new position, which must not keep a view waiting
+    // forever.
     get waiting() {
-      return stalls.waiting && lab.settledFor() < firstLook;
+      return stalls.waiting && lab.settledFor() < initialStallWaitMs;
     },
     close: () => stalls.close(),
   });
   const leaderless = new Leaderless();
-  const book: AddressBook = {
+  const addressBook: AddressBook = {
     nodeAt: (host) => nodes.at(host) ?? nodes.named(host.split('.')[0] ?? '')?.node ?? null,
     addressOf: (node) => nodes.addressesOf(node)[0] ?? null,
     isCut: (a, b) => lab.links.isCut(a, b, { port }),
   };
 
-  const factsNow = () => stalls.round(lab.now(), (lasts) => withStalls(serversOf(sources), book, lasts));
+  const collectServerFacts = () =>
+    stalls.round(lab.now(), (lasts) => withStalls(readServerFacts(sources), addressBook, lasts));
 
-  const databaseOf = (facts: readonly ServerFacts[]): DatabaseView => {
+  const buildDatabaseView = (facts: readonly ServerFacts[]): DatabaseView => {
     const { since } = leaderless;
-    const waiting = waitingPrimaries(facts, book);
+    const waiting = waitingPrimaries(facts, addressBook);
     const database = {
       ...subject,
       ...streaming,
       ports: { peers: port, clients: port },
       electionTimer: null,
       linkCommands,
-      ...readCommits(facts, book),
+      ...readCommits(facts, addressBook),
       ...(since === null ? {} : { leaderlessSince: since }),
-      replicas: readReplicas(facts, book).map((one): Replica =>
+      replicas: readReplicas(facts, addressBook).map((one): Replica =>
         waiting.includes(one.node) ? { ...one, commitsWait: true, status: 'commits wait for a standby' } : one,
       ),
     };
     return markLinks(database, lab.links);
   };
 
-  /** A node also responds if it can tell why its server does not. */
-  const answersOf = (server: ServerFacts) => {
+  /** A node counts as responding even if its server does not, as long as its files show why. */
+  const getResponseStatus = (server: ServerFacts) => {
     const answers = sources.of(server.node.name)?.answers === true || server.absence !== 'unknown';
     return observedBy('PostgreSQL', { ...server, answers });
   };
 
   return {
     react: () => {
-      const { state } = quorumOf(databaseOf(factsNow()));
-      // If nobody responds, it is unknown whether there is a primary.
+      const { state } = quorumOf(buildDatabaseView(collectServerFacts()));
+      // If no server responds, it is unknown whether there is a primary.
       if (state !== 'unknown') leaderless.see(state !== 'no-leader', lab.now());
     },
     current: (lasts) => {
-      const servers = factsNow();
-      const database = databaseOf(servers);
-      const probed = asClients?.(database, servers, lasts) ?? { database, warnings: [] };
+      const servers = collectServerFacts();
+      const database = buildDatabaseView(servers);
+      const probed = applyClientProbes?.(database, servers, lasts) ?? { database, warnings: [] };
       return {
         databases: [probed.database],
         entities: readEntities(servers),
         services: new Map(nodes.names.map((node) => [node, sources.of(node)?.answers === true ? ['postgresql'] : []])),
-        answers: new Map(servers.map((server) => [server.node.name, answersOf(server)])),
+        answers: new Map(servers.map((server) => [server.node.name, getResponseStatus(server)])),
         warnings: [...probed.warnings, ...postgresWarnings({ lab: lab.request.name, database, servers }, lasts)],
       };
     },
   };
 }
 
-function serversOf(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
+function readServerFacts(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
   return sources.nodes.map((node) => {
     const source = sources.of(node.name);
     return {
@@ -126,28 +135,33 @@ function serversOf(sources: NodeSources<ServerSource>): readonly ServerFacts[] {
 }
 
 /**
- * Marks servers that hang: a primary that no longer responds, and standbys that confirm none of its new writes. Both
- * sides call such a connection `streaming` for another minute (`wal_sender_timeout`).
+ * Marks the servers that are stalled: a primary that has stopped responding, and standbys that confirm none of its new
+ * writes. PostgreSQL itself reports such a connection as `streaming` on both sides for another minute
+ * (`wal_sender_timeout`).
  */
-export function withStalls(all: readonly ServerFacts[], { nodeAt }: AddressBook, lasts: Lasts): readonly ServerFacts[] {
-  const standbys = all.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
+export function withStalls(
+  servers: readonly ServerFacts[],
+  { nodeAt }: AddressBook,
+  lasts: Lasts,
+): readonly ServerFacts[] {
+  const standbys = servers.flatMap(({ answers, report }) => (answers ? (report?.standbys ?? []) : []));
   const isStalled = ({ node, answers, absence, report, startsAsPrimary, refusal }: ServerFacts) => {
-    // That the superuser is locked out says nothing about clients.
+    // A server that only locks out the superuser may still serve clients.
     if (node.state !== 'running' || /pg_hba\.conf|authentication failed/.test(refusal ?? '')) return false;
     if (startsAsPrimary ?? report?.recovery === false)
-      return !answers && absence === 'unknown' && lasts(node.name, limits.primary);
+      return !answers && absence === 'unknown' && lasts(node.name, stallThresholdMs.primary);
     if (report === null) return false;
     if (answers && report.isDeaf) return true;
-    // After a restart, the primary lists the old connection beside the new one.
-    const own = standbys.filter(
+    // A standby can have several entries: after a restart, the primary lists the old connection beside the new one.
+    const connections = standbys.filter(
       ({ address, state }) => address !== null && state !== 'backup' && nodeAt(address) === node.name,
     );
-    const positions = own.map(({ behindAt }) => behindAt);
+    const positions = connections.map(({ behindAt }) => behindAt);
     return (
-      own.length > 0 &&
+      connections.length > 0 &&
       positions.every((one) => one != null) &&
-      lasts(`${node.name} ${positions.join()}`, limits.standby)
+      lasts(`${node.name} ${positions.join()}`, stallThresholdMs.standby)
     );
   };
-  return all.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
+  return servers.map((facts) => (isStalled(facts) ? { ...facts, isStalled: true } : facts));
 }

@@ -7,9 +7,12 @@ import { withTimeout } from '../../../lib/with-timeout.ts';
 export interface PostgresLogin {
   readonly user: string;
   readonly database: string;
-  /** Empty on the node's own socket, where the server trusts the operating system's user. */
+  /**
+   * The password, or a function that reads it. Empty on the node's own socket, where the server trusts the operating
+   * system's user.
+   */
   readonly password: string | (() => Promise<string>);
-  /** Encrypts without checking the certificate, as libpq does by default. */
+  /** Whether to encrypt. The certificate is not verified, which is libpq's default too. */
   readonly tls?: boolean;
 }
 
@@ -21,27 +24,30 @@ export interface Prepared {
 
 export interface PostgresResult {
   readonly rows: readonly Readonly<Record<string, unknown>>[];
-  /** Rows that were returned or changed. */
+  /** The number of rows that were returned or changed. */
   readonly count: number;
 }
 
-/** A session with a PostgreSQL server in a node. */
+/**
+ * A session with a PostgreSQL server inside a node. It wraps the `pg` client, and runs over any stream instead of a TCP
+ * socket.
+ */
 export class PostgresClient {
   readonly #client: pg.Client;
   readonly #stream: Duplex;
   #isLoggedIn = false;
   readonly #ready: Promise<unknown>;
-  #ended: string | null = null;
-  /** The query before. A session runs one after the other. */
-  #last: Promise<unknown> = Promise.resolve();
+  #endReason: string | null = null;
+  /** The previous query. Queries are chained, because a session runs one at a time. */
+  #previousQuery: Promise<unknown> = Promise.resolve();
 
   /**
-   * @param stream to the server, e.g. from `NodeSockets.stream`
-   * @param onEnd called once, with the reason
+   * @param stream the connection to the server, e.g. from `NodeSockets.stream`
+   * @param onEnd called once when the session ends, with the reason
    */
   constructor(stream: Duplex, { user, database, password, tls }: PostgresLogin, onEnd: (reason: string) => void) {
     this.#stream = stream;
-    // Without explicit values, pg uses the environment variables and the password file of this process.
+    // Give every option explicitly, or pg would use the environment variables and the password file of this process.
     this.#client = new pg.Client({
       user,
       database,
@@ -53,82 +59,81 @@ export class PostgresClient {
       stream: () => asSocket(stream),
     });
     const end = (reason: string) => {
-      if (this.#ended !== null) return;
-      this.#ended = reason;
+      if (this.#endReason !== null) return;
+      this.#endReason = reason;
       onEnd(reason);
     };
     this.#client.on('error', (error) => end(error.message));
     this.#client.on('connect', () => (this.#isLoggedIn = true));
     this.#client.on('end', () => end('end of file'));
     this.#ready = this.#client.connect().catch((error: unknown) => {
-      end(messageOf(error));
+      end(getErrorMessage(error));
       throw error;
     });
-    // A failure is reported to everybody who queries.
+    // Avoid an unhandled rejection. A failed login is reported by each query instead.
     this.#ready.catch(() => undefined);
   }
 
   get ended(): boolean {
-    return this.#ended !== null;
+    return this.#endReason !== null;
   }
 
   /**
    * Runs one statement.
-   * @param timeout milliseconds
    * @throws LabError 'source/silent' if the server does not respond, 'source/unreadable' with the SQLSTATE as detail if
-   *   it refused
+   *   it returns an error
    */
-  async query(statement: string | Prepared, values: readonly unknown[], timeout: number): Promise<PostgresResult> {
-    const silent = () => new LabError('source/silent', `no answer within ${timeout / 1000} s`);
+  async query(statement: string | Prepared, values: readonly unknown[], timeoutMs: number): Promise<PostgresResult> {
+    const createTimeoutError = () => new LabError('source/silent', `no answer within ${timeoutMs / 1000} s`);
     try {
-      return await withTimeout(this.#run(statement, values), timeout, silent, { ref: false });
+      return await withTimeout(this.#run(statement, values), timeoutMs, createTimeoutError, { ref: false });
     } catch (error) {
       if (error instanceof LabError) throw error;
       const code = error instanceof pg.DatabaseError ? error.code : undefined;
-      if (code === undefined) throw new LabError('source/silent', messageOf(error), { cause: error });
-      throw new LabError('source/unreadable', messageOf(error), { cause: error, detail: code });
+      if (code === undefined) throw new LabError('source/silent', getErrorMessage(error), { cause: error });
+      throw new LabError('source/unreadable', getErrorMessage(error), { cause: error, detail: code });
     }
   }
 
   close(): void {
-    this.#ended ??= 'closed';
-    // The server may hang, so this does not wait for its end.
+    this.#endReason ??= 'closed';
+    // Do not wait for the session to end, because the server may hang.
     void this.#client.end().catch(() => undefined);
-    // pg would leave it open until the server closes it.
+    // Before the login is complete, pg would leave the stream open until the server closes it.
     if (!this.#isLoggedIn) this.#stream.destroy();
   }
 
   async #run(statement: string | Prepared, values: readonly unknown[]): Promise<PostgresResult> {
     await this.#ready;
     const config = typeof statement === 'string' ? { text: statement } : statement;
-    const query = this.#last.then(() =>
+    const query = this.#previousQuery.then(() =>
       this.#client.query<Record<string, unknown>>({ ...config, values: [...values] }),
     );
-    this.#last = query.catch(() => undefined);
+    this.#previousQuery = query.catch(() => undefined);
     const { rows, rowCount } = await query;
     return { rows, count: rowCount ?? 0 };
   }
 }
 
 /**
- * Whether the other setting of `tls` may work. libpq tries both (`sslmode=prefer`), because `pg_hba.conf` can allow
- * only one.
+ * Whether a login that failed with this message may succeed with the opposite setting of `tls`. libpq tries both
+ * (`sslmode=prefer`), because `pg_hba.conf` may allow only one.
  */
 export const mayBeEncryption = (reason: string): boolean => /pg_hba\.conf|does not support SSL/.test(reason);
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** What pg expects of a `net.Socket`. The stream is connected from the beginning. */
+/** Adds the methods that pg expects of a `net.Socket` to a stream that is already connected. */
 function asSocket(stream: Duplex): Duplex {
-  const none = () => stream;
+  const noop = () => stream;
   return Object.assign(stream, {
     connect: () => {
       setImmediate(() => stream.emit('connect'));
       return stream;
     },
-    setNoDelay: none,
-    setKeepAlive: none,
-    ref: none,
-    unref: none,
+    setNoDelay: noop,
+    setKeepAlive: noop,
+    ref: noop,
+    unref: noop,
   });
 }

@@ -7,13 +7,15 @@ import { limits, readLog, type Logged } from './server-log.ts';
 const logFile = serverLog.path;
 
 /**
- * What a server reports about itself and its standbys. Sources: the views `pg_stat_replication` and
- * `pg_stat_wal_receiver`, and the functions `pg_control_*` (PostgreSQL 17 documentation, 27.2 and 9.28). Only the host
- * is read from `primary_conninfo`, since that can contain a password. The timeline of a standby that does not stream is
- * that of its newest file of write-ahead log: its last checkpoint can be minutes older. A standby that does not
- * replicate or replay adds the end of its log, because only that has the reason. A receiver that works asks for a
- * message after half of `wal_receiver_timeout` (19.6.3), so a longer silence means that it hangs or is cut off. `$1` is
- * the name of the clients' role and database.
+ * The query with which the observer polls a PostgreSQL server. It returns one JSON object about the server and its
+ * standbys, from the views `pg_stat_replication` and `pg_stat_wal_receiver` and the functions `pg_control_*`
+ * (PostgreSQL 17 documentation, 27.2 and 9.28). `$1` is the name of the clients' role and database.
+ * - `primary`: only the host is read from `primary_conninfo`, which can contain a password.
+ * - `timeline`: for a standby that does not stream, it is taken from its newest WAL file, because its last checkpoint
+ *   can be minutes older.
+ * - `log`: a standby that does not replicate or replay adds the end of its log, the only place that has the reason.
+ * - `isDeaf`: a working receiver requests a message after half of `wal_receiver_timeout` (19.6.3), so a longer silence
+ *   means that it hangs or is disconnected.
  */
 export const reportQuery = `SELECT json_build_object(
   'recovery', pg_is_in_recovery(),
@@ -60,7 +62,7 @@ export const reportQuery = `SELECT json_build_object(
     extract(epoch FROM replay_lag) AS seconds FROM pg_stat_replication) s)
 ) AS report`;
 
-const standby = v.object({
+const standbySchema = v.object({
   address: v.nullable(v.string()),
   name: v.string(),
   /** `streaming`, `catchup`, `startup`, `backup`. */
@@ -71,26 +73,26 @@ const standby = v.object({
   seconds: v.nullable(v.number()),
   /** The last position that the standby has confirmed, if the primary has written more. */
   behindAt: v.nullish(v.string()),
-  /** Its position in each stage of replication. */
+  /** The standby's WAL position in each stage of replication. */
   stages: v.optional(v.record(v.string(), v.nullable(v.string()))),
 });
 
 const report = v.object({
-  /** It is a standby, or still recovers. */
+  /** Whether the server is a standby, or is still in crash recovery. */
   recovery: v.boolean(),
-  /** The same for a primary and all its standbys. */
+  /** The system identifier, which a primary and all its standbys share. */
   system: v.string(),
   timeline: v.number(),
-  /** Position in the write-ahead log, e.g. `0/3002368`. */
+  /** The position in the write-ahead log, e.g. `0/3002368`. */
   position: v.nullable(v.string()),
-  /** How far a standby would get in a promotion. Null for a primary. */
+  /** The position that a standby would reach in a promotion. Null for a primary. */
   received: v.nullable(v.string()),
   /** Settings that must not be lower on a standby than on its primary. */
   limits: v.record(v.string(), v.number()),
   log: v.nullable(v.string()),
-  /** It still receives, but applies nothing. */
+  /** Whether replay is paused. The standby then still receives WAL, but applies none. */
   paused: v.boolean(),
-  /** Status of the process that receives from the primary, e.g. `streaming`. Null if it does not run. */
+  /** The status of the WAL receiver, e.g. `streaming`. Null if it is not running. */
   receiver: v.nullable(v.string()),
   /** Host of the primary in the standby's settings. */
   primary: v.nullable(v.string()),
@@ -100,63 +102,70 @@ const report = v.object({
   commit: v.string(),
   /** `recovery_min_apply_delay`, in milliseconds. */
   applyDelay: v.number(),
-  /** A standby that calls itself `streaming`, but has not heard of its source for too long. */
+  /** Whether a standby reports `streaming` although it has received no message from its source for too long. */
   isDeaf: v.boolean(),
   /** `default_transaction_read_only` of the server. */
   readOnly: v.boolean(),
   /** `listen_addresses`. */
   listen: v.string(),
   port: v.number(),
-  /** It shuts down as soon as all sessions have ended. Null if its pid file is gone. */
+  /** Whether the server is shutting down and waits for its sessions to end. Null if its pid file is gone. */
   isStopping: v.nullable(v.boolean()),
-  /** Roles whose password is no longer valid. */
+  /** The roles whose password has expired. */
   expired: v.array(v.string()),
   client: v.object({
-    /** Whether the clients' role does. */
+    /** Whether the clients' role exists. */
     exists: v.boolean(),
-    /** What `ALTER ROLE` and `ALTER DATABASE` have set for their commits, the one that counts first. */
+    /** The settings from `ALTER ROLE` and `ALTER DATABASE` that affect the clients' commits, in order of precedence. */
     settings: v.array(
       v.object({ name: v.string(), value: v.string(), forRole: v.boolean(), forDatabase: v.boolean() }),
     ),
   }),
-  /** Those that can log in. */
+  /** The roles that can log in. */
   roles: v.array(v.object({ name: v.string(), replication: v.boolean(), superuser: v.boolean() })),
   databases: v.array(v.object({ name: v.string(), owner: v.string() })),
-  standbys: v.array(standby),
+  standbys: v.array(standbySchema),
 });
-/** The log itself is not kept, since statements in it can contain passwords. */
+/**
+ * What a PostgreSQL server reports about itself and its standbys. It has the findings from the log, but not the log
+ * itself, whose statements can contain passwords.
+ */
 export type ServerReport = Omit<v.InferOutput<typeof report>, 'log'> & Logged;
 
-/** @param value the column `report` of {@link reportQuery} @throws LabError 'source/unreadable' */
+/**
+ * Validates and parses a server's report.
+ * @param value the column `report` of {@link reportQuery}
+ * @throws LabError 'source/unreadable'
+ */
 export function readReport(value: unknown, node: string): ServerReport {
   const parsed = v.safeParse(report, value);
   if (!parsed.success)
     throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
-  const { log, ...rest } = parsed.output;
+  const { log, ...fields } = parsed.output;
   const text = Buffer.from(log ?? '', 'base64').toString();
-  return { ...rest, ...readLog(readLines(text, serverLog, { node, before: null, changedAt: Date.now() })) };
+  return { ...fields, ...readLog(readLines(text, serverLog, { node, before: null, changedAt: Date.now() })) };
 }
 
 /**
- * How many standbys a commit waits for, from `synchronous_standby_names`, e.g. 2 for `ANY 2 (a, b, c)`. 0 if it is
- * empty. A list without a number means one (PostgreSQL 17 documentation, 19.6.2).
+ * Returns the number of standbys that a commit waits for according to `synchronous_standby_names`, e.g. 2 for
+ * `ANY 2 (a, b, c)`, and 0 if it is empty. A list without a number means one (PostgreSQL 17 documentation, 19.6.2).
  */
 export function commitsWaitFor(names: string): number {
   if (names.trim() === '') return 0;
   return Number(/^\s*(?:FIRST|ANY)?\s*(\d+)\s*\(/i.exec(names)?.[1] ?? 1);
 }
 
-/** A setting that overrides the server's in the sessions of clients. */
+/** Finds the role or database setting that overrides the server's setting `name` in the sessions of clients. */
 export const clientSetting = ({ client }: ServerReport, name: string) =>
   client.settings.find((one) => one.name === name);
 
-/** `synchronous_commit` as clients get it. A session can still override it. */
+/** Returns the value of `synchronous_commit` in the sessions of clients, unless a session overrides it. */
 export const commitModeOf = (report: ServerReport): string =>
   clientSetting(report, 'synchronous_commit')?.value ?? report.commit;
 
 /**
- * With `synchronous_commit` `off` or `local`, commits wait for no standby, whatever `synchronous_standby_names` says
- * (19.5.1).
+ * Whether the clients' commits wait for synchronous standbys. With `synchronous_commit` set to `off` or `local` they do
+ * not, regardless of `synchronous_standby_names` (19.5.1).
  */
 export const waitsForStandbys = (report: ServerReport): boolean =>
   !['off', 'false', 'no', '0', 'local'].includes(commitModeOf(report));

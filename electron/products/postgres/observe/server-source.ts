@@ -7,24 +7,30 @@ import { StopReason, type ServerOptions, type Stop } from './stop-reason.ts';
 import { lastLines } from '../../../core/recipes/causes.ts';
 import { serverLog } from '../logs.ts';
 
-/** All in milliseconds. */
-const intervals = {
-  usual: 500,
-  silent: 250,
-  /** While the server has refused sessions for long. It logs each refusal. */
+/** The intervals between polls, and the timeout of a poll. */
+const timingMs = {
+  responsive: 500,
+  unresponsive: 250,
+  /**
+   * The interval while the server has been refusing sessions for some time. It is longer because each refusal is
+   * logged.
+   */
   refused: 2000,
   disks: 5000,
-  /** For a response. */
+  /** The timeout for a response. */
   timeout: 3000,
 };
 
-/** Debian's path of the server's own socket. */
-const usualSocket = '/var/run/postgresql/.s.PGSQL.5432';
+/** Debian's default path of the server's unix socket. */
+const defaultSocket = '/var/run/postgresql/.s.PGSQL.5432';
 
-/** Why a server does not respond: it has no data, it is stopped, or neither is known. */
+/** Why a server does not respond: it has no data (`none`), it is stopped, or the reason is unknown. */
 export type Absence = 'none' | 'stopped' | 'unknown';
 
-/** The PostgreSQL server of a node, asked over its own socket in one lasting session. */
+/**
+ * Polls the PostgreSQL server of one node over its unix socket, in one persistent session. If the server does not
+ * respond, it inspects the node's files to find out why.
+ */
 export class ServerSource extends PolledSource {
   #client: PostgresClient | null = null;
   #report: ServerReport | null = null;
@@ -32,13 +38,13 @@ export class ServerSource extends PolledSource {
   #startsAsPrimary: boolean | null = null;
   /** The last refusal, e.g. `the database system is starting up`. */
   #refusal: string | null = null;
-  #socket = usualSocket;
+  #socket = defaultSocket;
   #stop: StopReason | null = null;
   #hasLostData: boolean | null = null;
   #lowDisk: LowDisk | null = null;
-  #measuredAt = Number.NEGATIVE_INFINITY;
+  #disksCheckedAt = Number.NEGATIVE_INFINITY;
 
-  /** @param clientName of the clients' role and database */
+  /** @param clientName the name of the clients' role and database */
   constructor(
     private readonly options: ServerOptions,
     private readonly clientName: string,
@@ -47,7 +53,7 @@ export class ServerSource extends PolledSource {
     void this.poll();
   }
 
-  /** The last one. It is kept while the server does not respond. */
+  /** The last report. It is kept while the server does not respond. */
   get report(): ServerReport | null {
     return this.#report;
   }
@@ -56,17 +62,20 @@ export class ServerSource extends PolledSource {
     return this.#absence;
   }
 
-  /** The role of a server that is stopped or has never responded, according to its files. Otherwise null. */
+  /**
+   * Whether a server that is stopped or has never responded is a primary, according to its files. Null for any other
+   * server.
+   */
   get startsAsPrimary(): boolean | null {
     return this.#startsAsPrimary;
   }
 
-  /** Null unless it is stopped, and the reason was looked for. */
+  /** Why the server is stopped. Null if it is not, or while the reason is still being looked for. */
   get stop(): Stop | null {
     return this.#stop?.found ?? null;
   }
 
-  /** It has no data, but the log of a server that ran here. */
+  /** Whether the node has lost its data: it has none, but has the log of a server that ran here. */
   get hasLostData(): boolean {
     return this.#hasLostData === true;
   }
@@ -75,7 +84,7 @@ export class ServerSource extends PolledSource {
     return this.#lowDisk;
   }
 
-  /** Why the server accepts no sessions although it runs. Null if it does, or if it does not run. */
+  /** The error with which a running server refuses sessions. Null if it accepts them, or is not running. */
   get refusal(): string | null {
     return this.#refusal;
   }
@@ -86,11 +95,11 @@ export class ServerSource extends PolledSource {
 
   override close(): void {
     super.close();
-    this.#drop();
+    this.#closeSession();
   }
 
   protected async ask(): Promise<void> {
-    await Promise.all([this.#askServer(), this.#measure()]);
+    await Promise.all([this.#queryServer(), this.#checkDisks()]);
     this.#stop = this.#absence === 'stopped' ? (this.#stop ?? new StopReason(this.options)) : null;
     void this.#stop?.refresh();
     this.#hasLostData = this.#absence === 'none' ? (this.#hasLostData ?? (await this.#hasLog())) : null;
@@ -102,33 +111,29 @@ export class ServerSource extends PolledSource {
   }
 
   protected pause(): number {
-    if (this.answers) return intervals.usual;
-    return this.#refusal !== null && !this.mayBeSlow ? intervals.refused : intervals.silent;
+    if (this.answers) return timingMs.responsive;
+    return this.#refusal !== null && !this.mayBeSlow ? timingMs.refused : timingMs.unresponsive;
   }
 
-  async #askServer(): Promise<void> {
+  async #queryServer(): Promise<void> {
     const { sockets, node } = this.options;
     try {
       const login = { user: 'postgres', database: 'postgres', password: '' };
       this.#client ??= new PostgresClient(sockets.stream(this.#socket), login, () => undefined);
       const statement = { name: 'report', text: reportQuery };
-      const { rows } = await this.#client.query(
-        statement,
-        [this.clientName],
-        intervals.timeout * sockets.timeoutFactor,
-      );
+      const { rows } = await this.#client.query(statement, [this.clientName], timingMs.timeout * sockets.timeoutFactor);
       this.#report = readReport(rows[0]?.['report'], node);
       this.#absence = 'unknown';
       this.#refusal = null;
       this.#startsAsPrimary = null;
       this.heard();
-      // A smart shutdown would wait for this session forever.
-      if (this.#report.isStopping === true) this.#drop();
+      // Close the session, because a smart shutdown would wait for it forever.
+      if (this.#report.isStopping === true) this.#closeSession();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#drop();
+      this.#closeSession();
       const absence = error.reason === 'no-listener' ? await this.#findAbsence() : 'unknown';
-      if (absence === 'moved') return this.#askServer();
+      if (absence === 'moved') return this.#queryServer();
       const needsFiles =
         absence === 'stopped' ||
         (this.#report === null && absence === 'unknown' && (await hasFile(sockets, 'PG_VERSION')) === true);
@@ -143,19 +148,22 @@ export class ServerSource extends PolledSource {
     return ((await lastLines(this.options.sockets, this.options.node, serverLog)) ?? []).length > 0;
   }
 
-  async #measure(): Promise<void> {
+  async #checkDisks(): Promise<void> {
     const { now, sockets } = this.options;
-    if (now() - this.#measuredAt < intervals.disks) return;
-    this.#measuredAt = now();
+    if (now() - this.#disksCheckedAt < timingMs.disks) return;
+    this.#disksCheckedAt = now();
     this.#lowDisk = await findLowDisk(sockets);
   }
 
-  #drop(): void {
+  #closeSession(): void {
     this.#client?.close();
     this.#client = null;
   }
 
-  /** Nobody listens on its socket. `moved`: it has another one, e.g. after a change of `port`. */
+  /**
+   * Finds out why nothing listens on the server's socket. Returns `moved` and switches the socket if the server has
+   * another one, e.g. after a change of `port`.
+   */
   async #findAbsence(): Promise<Absence | 'moved'> {
     const { sockets } = this.options;
     const hasData = await hasFile(sockets, 'PG_VERSION');

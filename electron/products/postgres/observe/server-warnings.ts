@@ -14,73 +14,79 @@ import { setLine, typed } from './typed.ts';
 import { advise } from '../../../../shared/verdict/remedy.ts';
 
 /**
- * Milliseconds that a problem must last: a restart, a recovery and the first confirmation of a standby take a moment.
+ * How long each problem must persist before it causes a warning. A restart, a recovery and the first confirmation of a
+ * standby each take a moment.
  */
-const delays = { stopped: 1000, refusal: 8000, confirmation: 1500 };
+const debounceMs = { stopped: 1000, refusal: 8000, confirmation: 1500 };
 
 export interface WarningFacts {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for the commands in the advice. */
   readonly lab: string;
   readonly database: DatabaseView;
   readonly servers: readonly ServerFacts[];
 }
 
 /**
- * Warnings about servers that are stopped or refuse every session, and about what the commits of the primary depend on.
+ * Returns the warnings about individual PostgreSQL servers: stopped, without data, refusing sessions, low on disk
+ * space, read-only, or with commits that no standby confirms.
  */
 export function serverWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const running = facts.servers.filter(({ node }) => node.state === 'running');
   return running.flatMap((server) =>
     [
-      stopped(server, facts, lasts),
-      emptied(server, facts, lasts),
-      refusing(server, lasts),
-      lowOnDisk(server),
-      readOnlyStandby(server, facts),
-      unconfirmed(server, facts, lasts),
+      stoppedWarning(server, facts, lasts),
+      lostDataWarning(server, facts, lasts),
+      refusalWarning(server, lasts),
+      lowDiskWarning(server),
+      readOnlyStandbyWarning(server, facts),
+      waitingCommitsWarning(server, facts, lasts),
     ].flatMap((warning) =>
       warning === null ? [] : [{ ...warning, node: server.node.name, database: facts.database.id }],
     ),
   );
 }
 
-function stopped({ node: { name }, stop }: ServerFacts, { lab, database }: WarningFacts, lasts: Lasts): Warning | null {
+function stoppedWarning(
+  { node: { name }, stop }: ServerFacts,
+  { lab, database }: WarningFacts,
+  lasts: Lasts,
+): Warning | null {
   const replica = replicaOn(database, name);
-  if (replica?.kind !== 'stopped' || !lasts(`${name} stopped`, delays.stopped) || stop == null) return null;
+  if (replica?.kind !== 'stopped' || !lasts(`${name} stopped`, debounceMs.stopped) || stop == null) return null;
   const { leaders, asking } = quorumOf(database);
-  // The advice depends on whether there is a primary.
+  // Wait for the initial poll of all servers, because the advice depends on whether there is a primary.
   if (asking) return null;
   const rivals = database.replicas.filter(({ node, leads }) => node !== name && leads === true).map(({ node }) => node);
   const how = canStart(stop) ? 'is stopped' : 'has failed';
-  const trace = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
+  const noReasonNote = stop.quote === null && !stop.neverRan ? ' Its log names no reason, as after a kill.' : '';
   return {
     code: 'replica/stopped',
-    message: `The server on ${name} ${how}.${trace}`,
+    message: `The server on ${name} ${how}.${noReasonNote}`,
     ...stoppedAdvice({ lab, replica, stop, primary: leaders[0] ?? null, rivals }),
-    // Deploys and actions stop servers on purpose.
+    // Mark the warning as `unfinished`, because deployments and actions stop servers on purpose.
     ...(stop.neverRan || stop.quote?.text.includes('shutdown request') === true ? { unfinished: true } : {}),
   };
 }
 
-/** Without a primary, there is nothing to copy, and that has its own warning. */
-function emptied(
+/** Warns of a server that has lost its data. It needs a primary to copy from; a lab without one has its own warning. */
+function lostDataWarning(
   { node: { name }, hasLostData }: ServerFacts,
   { lab, database }: WarningFacts,
   lasts: Lasts,
 ): Warning | null {
   if (hasLostData !== true || quorumOf(database).leaders.length !== 1) return null;
-  if (!lasts(`${name} emptied`, delays.stopped)) return null;
+  if (!lasts(`${name} emptied`, debounceMs.stopped)) return null;
   return {
     code: 'replica/damaged',
     message: `The server on ${name} has lost its data.`,
     ...advise(lab, `Replace ${name}`, { do: 'replace-member', node: name }),
-    // An action empties a server before it copies the primary.
+    // The warning is `unfinished` because an action empties a server on purpose before it copies the primary.
     unfinished: true,
   };
 }
 
-function refusing({ node: { name }, refusal }: ServerFacts, lasts: Lasts): Warning | null {
-  if (refusal === null || !lasts(`${name} refuses`, delays.refusal)) return null;
+function refusalWarning({ node: { name }, refusal }: ServerFacts, lasts: Lasts): Warning | null {
+  if (refusal === null || !lasts(`${name} refuses`, debounceMs.refusal)) return null;
   const shuttingDown = {
     pattern: /the database system is shutting down/,
     advice: () =>
@@ -100,8 +106,8 @@ function refusing({ node: { name }, refusal }: ServerFacts, lasts: Lasts): Warni
   };
 }
 
-/** That of a standby is an impairment. */
-function lowOnDisk({ node: { name }, answers, report, lowDisk }: ServerFacts): Warning | null {
+/** Warns of a primary that is low on disk space. On a standby, that is reported as an impairment instead. */
+function lowDiskWarning({ node: { name }, answers, report, lowDisk }: ServerFacts): Warning | null {
   if (!answers || report?.recovery !== false || lowDisk == null) return null;
   const effect = lowDisk.holds === 'data' ? 'cannot grow its tables' : 'crashes when it needs another file for its log';
   return {
@@ -111,8 +117,14 @@ function lowOnDisk({ node: { name }, answers, report, lowDisk }: ServerFacts): W
   };
 }
 
-/** If the primary has the setting too, that has a warning of its own. */
-function readOnlyStandby({ node: { name }, answers, report }: ServerFacts, { servers }: WarningFacts): Warning | null {
+/**
+ * Warns of a standby that would be read-only after a promotion. If the primary has that setting too, it has its own
+ * warning.
+ */
+function readOnlyStandbyWarning(
+  { node: { name }, answers, report }: ServerFacts,
+  { servers }: WarningFacts,
+): Warning | null {
   if (!answers || report?.recovery !== true || !report.readOnly) return null;
   if (servers.some((one) => one.answers && one.report?.recovery === false && one.report.readOnly)) return null;
   const setting = 'default_transaction_read_only';
@@ -124,21 +136,29 @@ function readOnlyStandby({ node: { name }, answers, report }: ServerFacts, { ser
   };
 }
 
-/** Every standby works, so the setting asks for others or for more. */
-function unconfirmed(
+/**
+ * Warns of commits that wait although every standby replicates, because `synchronous_standby_names` names other
+ * standbys or too many.
+ */
+function waitingCommitsWarning(
   { node: { name }, answers, report }: ServerFacts,
   { database }: WarningFacts,
   lasts: Lasts,
 ): Warning | null {
   const { replicas } = database;
   if (!answers || report?.recovery !== false || !waitsForStandbys(report)) return null;
-  const direct = report.standbys.filter(({ state }) => state === 'streaming');
-  const named = direct.filter(({ sync }) => sync !== 'async');
-  const copies = replicas.filter(({ kind }) => kind !== 'none').length;
-  const isWhole = (direct.length > 0 || copies === 1) && followers(database).length === copies - 1;
-  if (!isWhole || named.length >= commitsWaitFor(report.synchronous) || !lasts('unconfirmed', delays.confirmation))
+  const streamingStandbys = report.standbys.filter(({ state }) => state === 'streaming');
+  const synchronousStandbys = streamingStandbys.filter(({ sync }) => sync !== 'async');
+  const replicaCount = replicas.filter(({ kind }) => kind !== 'none').length;
+  const doAllReplicate =
+    (streamingStandbys.length > 0 || replicaCount === 1) && followers(database).length === replicaCount - 1;
+  if (
+    !doAllReplicate ||
+    synchronousStandbys.length >= commitsWaitFor(report.synchronous) ||
+    !lasts('unconfirmed', debounceMs.confirmation)
+  )
     return null;
-  if (direct.length === 0)
+  if (streamingStandbys.length === 0)
     return {
       code: 'database/commits-wait',
       message: `Commits on ${name} wait for a standby, but the lab has none: synchronous_standby_names is '${report.synchronous}'.`,
@@ -147,7 +167,7 @@ function unconfirmed(
     };
   return {
     code: 'database/commits-wait',
-    message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${direct.map((one) => one.name).join(', ')}.`,
+    message: `Commits wait although every standby replicates: synchronous_standby_names is '${report.synchronous}', and the standbys of ${name} are called ${streamingStandbys.map((one) => one.name).join(', ')}.`,
     ...typed('Let any standby confirm them', name, setLine('synchronous_standby_names', `'${anyStandby}'`)),
     unfinished: true,
   };

@@ -8,8 +8,8 @@ import { noSpace, roomAdviceFor } from './low-disk.ts';
 import { allowLine, psqlLine, typed } from './typed.ts';
 
 /**
- * The last error of a standby that does not replicate, and the repair if the cause is recognised. The patterns are
- * messages of PostgreSQL 17. There is no repair while there is no primary to follow.
+ * Returns the advice for a PostgreSQL standby that does not replicate: its last error, and the repair if the cause is
+ * recognised. The patterns are messages of PostgreSQL 17. No repair is suggested while there is no primary to follow.
  */
 export function standbyAdvice(
   lab: string,
@@ -18,36 +18,36 @@ export function standbyAdvice(
   servers: readonly ServerFacts[],
 ): Advice {
   const { node, cut, sync } = replica;
-  const reportOf = (name: string) => servers.find((one) => one.node.name === name)?.report ?? null;
-  const error = reportOf(node)?.error ?? null;
+  const findReport = (name: string) => servers.find((one) => one.node.name === name)?.report ?? null;
+  const error = findReport(node)?.error ?? null;
   const quote = error === null ? {} : { quote: error };
   const { leader } = quorumOf(database);
   if (leader === null) return quote;
   if (cut === true) return { ...advise(lab, `Reconnect ${node}`, { do: 'reconnect', nodes: [node] }), ...quote };
-  // It then never connects again. If too low a limit has paused it, which is an impairment, resuming would shut it
-  // down.
+  // A standby whose replay is paused never reconnects. But do not suggest resuming if a setting that is too low has
+  // paused it (an impairment), because the standby would shut down.
   if (sync?.paused === true && replica.impaired === undefined)
     return { ...typed('Its replay is paused', node, psqlLine('SELECT pg_wal_replay_resume()')), ...quote };
-  const follow = advise(lab, `Let it follow ${leader}`, actionRemedy('rejoin', node));
-  const change = (lead: string, statement: string) => () => typed(lead, leader, psqlLine(statement));
-  // `rejoin` has to log in, too.
-  const logins: readonly KnownCause[] = [
+  const rejoinAdvice = advise(lab, `Let it follow ${leader}`, actionRemedy('rejoin', node));
+  const adviseSql = (lead: string, statement: string) => () => typed(lead, leader, psqlLine(statement));
+  // These causes take precedence over suggesting `rejoin`, because that has to log in too.
+  const loginCauses: readonly KnownCause[] = [
     {
       pattern: /password authentication failed|no password supplied/,
       advice: () =>
-        reportOf(leader)?.expired.includes('replicator') === true
-          ? change('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")()
+        findReport(leader)?.expired.includes('replicator') === true
+          ? adviseSql('The password of replicator has expired', "ALTER ROLE replicator VALID UNTIL 'infinity'")()
           : {
               fix: `Put the password that replicator has on ${leader} into /var/lib/postgresql/.pgpass on ${node}. That file only counts with the mode 600.`,
             },
     },
     {
       pattern: /role "replicator" is not permitted to log in/,
-      advice: change('Let the role log in', 'ALTER ROLE replicator LOGIN'),
+      advice: adviseSql('Let the role log in', 'ALTER ROLE replicator LOGIN'),
     },
     {
       pattern: /permission denied to start WAL sender/,
-      advice: change('Let the role replicate', 'ALTER ROLE replicator REPLICATION'),
+      advice: adviseSql('Let the role replicate', 'ALTER ROLE replicator REPLICATION'),
     },
     {
       pattern: /pg_hba\.conf/,
@@ -56,11 +56,11 @@ export function standbyAdvice(
     },
     { pattern: noSpace, advice: ({ input }) => ({ fix: roomAdviceFor(node, input) }) },
   ];
-  const isRecognised = logins.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
-  if (sync?.node !== leader && !isRecognised) return { ...follow, ...quote };
+  const isRecognised = loginCauses.some((one) => 'pattern' in one && one.pattern.test(error?.text ?? ''));
+  if (sync?.node !== leader && !isRecognised) return { ...rejoinAdvice, ...quote };
   return explain(error, [
-    ...logins,
-    { pattern: /forked off/, advice: () => follow },
+    ...loginCauses,
+    { pattern: /forked off/, advice: () => rejoinAdvice },
     {
       pattern: /has already been removed|can no longer get changes from replication slot/,
       advice: () =>
@@ -78,8 +78,8 @@ export function standbyAdvice(
     {
       pattern: /(?:at "([\d.]+)"|\(([\d.]+)\)), port (\d+) failed: Connection refused/,
       advice: ([, address, resolved, port]) => {
-        const report = reportOf(leader);
-        if (report?.port === 5432 && port !== '5432') return follow;
+        const report = findReport(leader);
+        if (report?.port === 5432 && port !== '5432') return rejoinAdvice;
         return (report && listenAdvice(leader, address ?? resolved ?? '', report)) ?? unknownCause();
       },
     },

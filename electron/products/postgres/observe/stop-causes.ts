@@ -8,23 +8,29 @@ import { lowerLimit } from './server-log.ts';
 import type { Stop } from './stop-reason.ts';
 import { typed } from './typed.ts';
 
-const byHand = /received \w+ shutdown request|unexpected postmaster exit/;
+const deliberateStop = /received \w+ shutdown request|unexpected postmaster exit/;
 
-/** Nothing is known that would keep it from starting: somebody has stopped or killed it. */
-export const canStart = (stop: Stop | null): boolean => stop?.quote == null || byHand.test(stop.quote.text);
+/**
+ * Whether nothing is known that would keep a stopped server from starting, i.e. somebody has simply stopped or killed
+ * it.
+ */
+export const canStart = (stop: Stop | null): boolean => stop?.quote == null || deliberateStop.test(stop.quote.text);
 
-/** A server that is stopped while its node runs. */
+/** A PostgreSQL server that is stopped while its node is running. */
 export interface Stopped {
   readonly lab: string;
   readonly replica: Replica;
   readonly stop: Stop;
-  /** The node of the primary that runs, if there is one. */
+  /** The node with a running primary, or null. */
   readonly primary: string | null;
-  /** Other nodes whose server is a primary, too, even if it is away. */
+  /** The other nodes whose server is also a primary, even if it is down or unreachable. */
   readonly rivals: readonly string[];
 }
 
-/** The repair for a stopped server. The patterns are messages of PostgreSQL 17. */
+/**
+ * Returns the advice for a stopped PostgreSQL server: how to repair the cause in its log, and whether to start it or
+ * make it a standby. The patterns are messages of PostgreSQL 17.
+ */
 export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped): Advice {
   const { node } = replica;
   const isReplaced = replica.leads === true && primary !== null;
@@ -37,45 +43,46 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
       ...quote,
     };
   if (canStart(stop)) return { ...advise(lab, lead, start), ...quote };
-  const then = `Then: ${quoted(lab, start)}`;
-  const first = (repair: string): Advice => ({ fix: `${repair} ${then}` });
-  const firstType = (what: string, command: string): Advice => {
+  const thenStart = `Then: ${quoted(lab, start)}`;
+  const repairThenStart = (repair: string): Advice => ({ fix: `${repair} ${thenStart}` });
+  const runThenStart = (what: string, command: string): Advice => {
     const { fix, remedies } = typed(what, node, command);
-    return { fix: `${fix}. ${then}`, remedies };
+    return { fix: `${fix}. ${thenStart}`, remedies };
   };
-  const known: readonly KnownCause[] = [
-    { pattern: noSpace, advice: ({ input }) => first(roomAdviceFor(node, input)) },
+  const knownCauses: readonly KnownCause[] = [
+    { pattern: noSpace, advice: ({ input }) => repairThenStart(roomAdviceFor(node, input)) },
     {
       pattern: lowerLimit,
       advice: ([, name = '', value = '']) =>
-        firstType(
+        runThenStart(
           `Raise ${name}`,
           `echo '${name} = ${value}' | runuser -u postgres -- tee -a ${dataFolder}/postgresql.auto.conf`,
         ),
     },
     {
       pattern: /in file "(.+?)" line (\d+)/,
-      advice: ([, file, line]) => first(`Correct line ${line} of ${file} on ${node}.`),
+      advice: ([, file, line]) => repairThenStart(`Correct line ${line} of ${file} on ${node}.`),
     },
     {
       pattern: /(?:invalid value for|outside the valid range for) parameter "(\w+)"/,
-      advice: ([, name]) => first(`Correct ${name} in ${settingsFolder} or in postgresql.auto.conf on ${node}.`),
+      advice: ([, name]) =>
+        repairThenStart(`Correct ${name} in ${settingsFolder} or in postgresql.auto.conf on ${node}.`),
     },
     {
       pattern: /could not load (\S*pg_hba\.conf)/,
-      advice: ([, file]) => first(`Correct ${file} on ${node}. The log names the line.`),
+      advice: ([, file]) => repairThenStart(`Correct ${file} on ${node}. The log names the line.`),
     },
     {
       pattern: /could not access file "([\w-]+)": No such file/,
       advice: ([, library]) =>
-        first(
+        repairThenStart(
           `Remove ${library} from shared_preload_libraries in ${settingsFolder} or in postgresql.auto.conf on ${node}.`,
         ),
     },
     {
       pattern: /data directory ".*" has invalid permissions/,
       advice: () =>
-        firstType('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),
+        runThenStart('Only its owner may write to the folder', `runuser -u postgres -- chmod 0750 ${dataFolder}`),
     },
   ];
   const damaged: KnownCause = {
@@ -88,5 +95,5 @@ export function stoppedAdvice({ lab, replica, stop, primary, rivals }: Stopped):
         settings: { how: 'copy' },
       }),
   };
-  return explain(stop.quote, primary === null ? known : [...known, damaged]);
+  return explain(stop.quote, primary === null ? knownCauses : [...knownCauses, damaged]);
 }

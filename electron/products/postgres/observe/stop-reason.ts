@@ -8,11 +8,14 @@ import { programs, settingsFolder } from '../commands.ts';
 import { serverLog } from '../logs.ts';
 import { whyStopped } from './server-log.ts';
 
-/** Milliseconds between two looks at the log, and at the settings. */
-const intervals = { log: 1000, settings: 10_000 };
+/** The intervals between two reads of the log, and between two checks of the configuration. */
+const intervalsMs = { log: 1000, settings: 10_000 };
 
-/** `pg_ctl` runs this before a start. If it fails, the error is only printed, and the log does not get it. */
-const checkSettings = [
+/**
+ * The command that makes `postgres` parse its configuration. `pg_ctl` runs it before a start, and only prints its
+ * error, so the log does not have that error.
+ */
+const checkConfigCommand = [
   'runuser',
   '-u',
   'postgres',
@@ -29,53 +32,56 @@ export interface ServerOptions extends SourceOptions {
   readonly exec: (command: readonly string[]) => Promise<ExecResult>;
 }
 
-/** What is known about the end of a server. */
+/** What is known about why a server is stopped. */
 export interface Stop {
-  /** Null if nothing names a reason. */
+  /** The message that gives the reason, or null if there is none. */
   readonly quote: Quote | null;
-  /** It has no log, so its data may still be arriving. */
+  /** Whether the server has no log, which means that its data may still be arriving. */
   readonly neverRan: boolean;
 }
 
-/** Finds out why a server is stopped, for as long as it is. */
+/**
+ * Finds out why a PostgreSQL server is stopped, from its log and its configuration. It is refreshed for as long as the
+ * server is stopped.
+ */
 export class StopReason {
-  /** Null until the first look has ended. */
+  /** The result, or null until the first refresh has finished. */
   found: Stop | null = null;
-  #isLooking = false;
-  #lookedAt: Millis = Number.NEGATIVE_INFINITY;
+  #isRefreshing = false;
+  #refreshedAt: Millis = Number.NEGATIVE_INFINITY;
   #checkedAt: Millis = Number.NEGATIVE_INFINITY;
   #badSetting: Quote | null = null;
 
   constructor(private readonly options: ServerOptions) {}
 
-  /** Looks again if it is time. Only rejects for bugs in Quorate. */
+  /** Reads the log and checks the configuration again if that is due. Only rejects for bugs in Quorate. */
   async refresh(): Promise<void> {
     const { now, sockets, node, onChange } = this.options;
-    if (this.#isLooking || now() - this.#lookedAt < intervals.log) return;
-    this.#isLooking = true;
+    if (this.#isRefreshing || now() - this.#refreshedAt < intervalsMs.log) return;
+    this.#isRefreshing = true;
     const lines = await lastLines(sockets, node, serverLog);
-    if (lines !== null && now() - this.#checkedAt >= intervals.settings) await this.#checkSettings();
-    const before = JSON.stringify(this.found);
+    if (lines !== null && now() - this.#checkedAt >= intervalsMs.settings) await this.#checkSettings();
+    const previous = JSON.stringify(this.found);
     const quote = this.#badSetting ?? whyStopped(lines ?? []);
-    // The log of a first start exists a moment before the server does.
+    // `neverRan` stays true without a reason, because the log of a first start exists a moment before the server does.
     this.found = {
       quote,
       neverRan: quote === null && (lines === null || lines.length === 0 || this.found?.neverRan === true),
     };
-    this.#lookedAt = now();
-    this.#isLooking = false;
-    if (JSON.stringify(this.found) !== before) onChange();
+    this.#refreshedAt = now();
+    this.#isRefreshing = false;
+    if (JSON.stringify(this.found) !== previous) onChange();
   }
 
   async #checkSettings(): Promise<void> {
     const { exec, node, now } = this.options;
     this.#checkedAt = now();
     try {
-      const { exitCode, stderr } = await exec(checkSettings);
+      const { exitCode, stderr } = await exec(checkConfigCommand);
       const text = /(?:LOG|FATAL): {2}.*/.exec(stderr)?.[0];
       this.#badSetting = exitCode === 0 || text === undefined ? null : { node, text };
     } catch (error) {
-      // The node has ended meanwhile, which the view shows.
+      // The node has stopped in the meantime, which the view shows anyway.
       if (!(error instanceof LabError)) throw error;
     }
   }

@@ -8,59 +8,64 @@ interface Server {
   readonly report: ServerReport | null;
 }
 
-type Listed = ServerReport['standbys'][number];
+type StandbyEntry = ServerReport['standbys'][number];
 
-/** The commands that print what {@link streamOf} reads. */
+/** The commands with which users can see what {@link readStreamStatus} reads, on the source and on the standby. */
 export const linkCommands = {
   source: 'psql -xc "TABLE pg_stat_replication"',
   standby: 'psql -xc "TABLE pg_stat_wal_receiver"',
 };
 
 /**
- * What the other servers know about a standby. Only its own source counts: a former one lists it until a timeout ends.
- * @param source null if the standby's setting names no node of the lab
+ * Returns what the other servers know about a standby's replication: its lag, its synchronous mode, and how far it is
+ * behind the other standbys. Only its current source counts, because a former one keeps listing it until a timeout.
+ * @param source the node that the standby follows, or null if its setting names no node of the lab
  */
 export function streamOf(
   standby: Server,
   source: string | null,
-  all: readonly Server[],
+  servers: readonly Server[],
   nodeAt: (host: string) => string | null,
 ): Pick<Sync, 'lag' | 'mode' | 'synchronous' | 'lacks'> {
-  const listedBy = ({ report }: Server) =>
+  const findEntry = ({ report }: Server) =>
     report?.standbys.find(
       ({ address, state }) => state !== 'backup' && address !== null && nodeAt(address) === standby.node.name,
     );
-  const sender = all.find((one) => (source === null ? one.answers && listedBy(one) : one.node.name === source));
-  const listed = sender === undefined ? undefined : listedBy(sender);
-  const mode = listed?.sync ?? null;
+  const sender = servers.find((one) => (source === null ? one.answers && findEntry(one) : one.node.name === source));
+  const entry = sender === undefined ? undefined : findEntry(sender);
+  const mode = entry?.sync ?? null;
   const isAwaited = (mode === 'sync' || mode === 'quorum') && sender?.report != null && waitsForStandbys(sender.report);
-  const lacks = lacksOf(standby, all);
+  const lacks = countMissingBytes(standby, servers);
   return {
-    lag: listed === undefined || sender?.answers !== true ? null : lagOf(listed),
+    lag: entry === undefined || sender?.answers !== true ? null : computeLag(entry),
     ...(mode === null ? {} : { mode }),
     ...(isAwaited ? { synchronous: true } : {}),
     ...(lacks === null ? {} : { lacks }),
   };
 }
 
-function lagOf({ bytes, seconds, stages: positions = {} }: Listed): Lag | null {
+function computeLag({ bytes, seconds, stages: positions = {} }: StandbyEntry): Lag | null {
   if (bytes === null) return null;
   const replayed = readPosition(positions['Replayed'] ?? '');
   const stages = Object.entries(positions).flatMap(([name, position]) => {
-    const at = readPosition(position ?? '');
-    if (position === null || at === null || replayed === null) return [];
-    return [{ name, position, bytes: Math.max(0, bytes - Number(at - replayed)) }];
+    const offset = readPosition(position ?? '');
+    if (position === null || offset === null || replayed === null) return [];
+    return [{ name, position, bytes: Math.max(0, bytes - Number(offset - replayed)) }];
   });
   return { bytes: Math.max(0, bytes), seconds, ...(stages.length === 0 ? {} : { stages }) };
 }
 
-/** Positions on different timelines cannot be compared. */
-function lacksOf({ answers, report: own }: Server, all: readonly Server[]): number | null {
-  const reports = all.flatMap((one) => (one.answers ? (one.report ?? []) : []));
-  const isAlike = ({ recovery, system, timeline }: ServerReport) =>
-    recovery && system === own?.system && timeline === own.timeline;
+/**
+ * In a lab without a primary, returns how many bytes of WAL this standby lacks compared with the most advanced one.
+ * Returns null unless all responding servers are standbys on one timeline, because positions on different timelines
+ * cannot be compared.
+ */
+function countMissingBytes({ answers, report: standbyReport }: Server, servers: readonly Server[]): number | null {
+  const reports = servers.flatMap((one) => (one.answers ? (one.report ?? []) : []));
+  const isComparable = ({ recovery, system, timeline }: ServerReport) =>
+    recovery && system === standbyReport?.system && timeline === standbyReport.timeline;
   const positions = reports.flatMap(({ received }) => readPosition(received ?? '') ?? []);
-  const received = readPosition(own?.received ?? '');
-  if (!answers || received === null || !reports.every(isAlike) || positions.length < 2) return null;
+  const received = readPosition(standbyReport?.received ?? '');
+  if (!answers || received === null || !reports.every(isComparable) || positions.length < 2) return null;
   return Math.max(...positions.map((position) => Number(position - received)));
 }

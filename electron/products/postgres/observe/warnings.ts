@@ -16,12 +16,15 @@ import { standbyAdvice } from './standby-causes.ts';
 import { psqlLine, typed } from './typed.ts';
 
 /**
- * Milliseconds that a problem must last. Servers report a promotion one by one, and a standby needs up to 5 s to
- * connect again.
+ * How long each problem must persist before it causes a warning. Servers report a promotion one by one, and a standby
+ * needs up to 5 s to reconnect.
  */
-const delays = { role: 500, connection: 6000 };
+const debounceMs = { role: 500, connection: 6000 };
 
-/** Warnings about several primaries, none, standbys that do not replicate, and single servers. */
+/**
+ * Returns all warnings about a PostgreSQL database: a split brain, a missing or hanging primary, standbys that do not
+ * replicate, and problems of individual servers.
+ */
 export function postgresWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   return [...roleWarnings(facts, lasts), ...serverWarnings(facts, lasts)];
 }
@@ -29,32 +32,33 @@ export function postgresWarnings(facts: WarningFacts, lasts: Lasts): readonly Wa
 function roleWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { database } = facts;
   const quorum = quorumOf(database);
-  if (quorum.state === 'split') return split(facts, quorum, lasts);
+  if (quorum.state === 'split') return splitBrainWarnings(facts, quorum, lasts);
   const hung = facts.servers.find(
     ({ isStalled, answers, refusal }) => isStalled === true && !answers && refusal === null,
   );
   if (quorum.state === 'unknown' && hung !== undefined && replicaOn(database, hung.node.name)?.leads === true)
-    return [hanging(hung.node.name, facts)];
-  if (quorum.state !== 'no-leader') return database.replicas.flatMap((one) => notReplicating(one, facts, lasts));
+    return [hangingPrimaryWarning(hung.node.name, facts)];
+  if (quorum.state !== 'no-leader')
+    return database.replicas.flatMap((one) => notReplicatingWarnings(one, facts, lasts));
   const blocked = database.replicas.filter(({ impaired }) => impaired?.cause === 'blocked');
-  return [...noPrimary(facts, quorum, lasts), ...impairments({ ...database, replicas: blocked })];
+  return [...noPrimaryWarnings(facts, quorum, lasts), ...impairments({ ...database, replicas: blocked })];
 }
 
-function split({ lab, database }: WarningFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
+function splitBrainWarnings({ lab, database }: WarningFacts, quorum: Quorum, lasts: Lasts): readonly Warning[] {
   const { leaders } = quorum;
   const { id, short, replicas } = database;
-  if (!lasts('split', delays.role)) return [];
+  if (!lasts('split', debounceMs.role)) return [];
   const timeline = (node: string) => replicas.find((one) => one.node === node)?.term ?? 0;
   const [newest = '', ...older] = leaders.toSorted((a, b) => timeline(b) - timeline(a));
   const rejoin = actionRemedy('rejoin', older[0]);
   const isCut = replicas.some(({ node, cut }) => cut === true && leaders.includes(node));
-  const waits = waitingWords(quorum);
-  const accept = waits === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
+  const waitingNote = waitingWords(quorum);
+  const acceptClause = waitingNote === null ? `, and ${leaders.length === 2 ? 'both' : 'all'} accept writes` : '';
   const timelines = leaders.map((node) => `${node} on timeline ${timeline(node)}`);
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${listed(leaders)} are primaries${accept} (${listed(timelines)}).${waits === null ? '' : ` ${waits}.`}`,
+      message: `${short} is split: ${listed(leaders)} are primaries${acceptClause} (${listed(timelines)}).${waitingNote === null ? '' : ` ${waitingNote}.`}`,
       fix: `${isCut ? 'Reconnect them. Then keep' : 'Keep'} ${newest}, which was promoted last: ${quoted(lab, rejoin)}. If ${older[0] ?? ''} has writes of its own, this counts them and changes nothing.`,
       remedies: isCut ? [] : [rejoin],
       database: id,
@@ -62,7 +66,7 @@ function split({ lab, database }: WarningFacts, quorum: Quorum, lasts: Lasts): r
   ];
 }
 
-function hanging(node: string, { lab, database, servers }: WarningFacts): Warning {
+function hangingPrimaryWarning(node: string, { lab, database, servers }: WarningFacts): Warning {
   const promote = failoverAdvice(lab, database, servers).remedies?.find(
     (one) => one.do === 'action' && one.action === 'promote',
   );
@@ -79,33 +83,34 @@ function hanging(node: string, { lab, database, servers }: WarningFacts): Warnin
   };
 }
 
-function noPrimary(
+function noPrimaryWarnings(
   { lab, database, servers }: WarningFacts,
   { leaders, voting }: Quorum,
   lasts: Lasts,
 ): readonly Warning[] {
   const { id, short, replicas } = database;
   const standbys = voting.filter((node) => !leaders.includes(node));
-  if (!lasts('none', delays.role)) return [];
-  const [cut] = leaders;
+  if (!lasts('none', debounceMs.role)) return [];
+  const [cutOffPrimary] = leaders;
   const [standby] = standbys;
   const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
   const why =
-    cut !== undefined
-      ? `${cut} is the primary of ${short}, but is cut off, so writes from other nodes fail.`
+    cutOffPrimary !== undefined
+      ? `${cutOffPrimary} is the primary of ${short}, but is cut off, so writes from other nodes fail.`
       : `${short} has no primary, so writes fail.`;
-  const rest =
+  const serversNote =
     standby === undefined
       ? `Its ${plural(stopped.length, 'server', 'servers')} on ${listed(stopped)} ${plural(stopped.length, 'is', 'are')} stopped.`
       : `The ${plural(standbys.length, 'standby', 'standbys')} on ${listed(standbys)} can only be read.`;
   const advice = failoverAdvice(lab, database, servers);
-  // `initdb` leaves data without a server for a moment.
+  // Mark the warning as `unfinished` if no stopped server has ever run: `initdb` leaves data without a server for a
+  // moment.
   const isNew =
     standby === undefined && servers.every(({ absence, stop }) => absence !== 'stopped' || stop?.neverRan !== false);
   return [
     {
       code: 'database/no-active',
-      message: `${why} ${rest}`,
+      message: `${why} ${serversNote}`,
       ...advice,
       database: id,
       ...(isNew ? { unfinished: true } : {}),
@@ -113,7 +118,11 @@ function noPrimary(
   ];
 }
 
-function notReplicating(replica: Replica, { lab, database, servers }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function notReplicatingWarnings(
+  replica: Replica,
+  { lab, database, servers }: WarningFacts,
+  lasts: Lasts,
+): readonly Warning[] {
   const following = followingOf(replica, database);
   const { node, impaired } = replica;
   if (replica.answers && replica.sync?.paused === true && impaired === undefined && following?.state !== 'outOfSync') {
@@ -123,10 +132,10 @@ function notReplicating(replica: Replica, { lab, database, servers }: WarningFac
   }
   if (impaired?.cause === 'blocked' || following?.state !== 'outOfSync')
     return impairments({ ...database, replicas: [replica] });
-  // A source that only refuses new sessions goes on sending, and has a warning of its own.
+  // A source that only refuses new sessions keeps sending WAL, and has its own warning.
   const source = servers.find((one) => one.node.name === replica.sync?.node);
   if (source?.refusal != null && replica.sync?.connected === true) return [];
-  if (!lasts(node, delays.connection)) return [];
+  if (!lasts(node, debounceMs.connection)) return [];
   const advice = standbyAdvice(lab, replica, database, servers);
   const status = replica.status === null ? '' : ` It reports \`${replica.status}\`.`;
   return [

@@ -7,8 +7,8 @@ import { sql } from './scripts.ts';
 import { matches } from '../../../../shared/text/matches.ts';
 
 const isolatePrimary = cutLinks('leader', 'followers');
-const split = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
-const noWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
+const expectsSplit = { headline: 'is split', expect: 'split', warnings: ['database/split', 'link/cut'] } as const;
+const expectsNoWrites = { headline: 'Clients cannot write', expect: 'no-writes' } as const;
 const synchronous = { synchronous: true };
 const startTime = "psql -XAtc 'SELECT pg_postmaster_start_time()'";
 
@@ -32,13 +32,16 @@ const proposesOther: Claim = {
     ]),
 };
 
-/** Partitions and slow links, and what the actions do then. */
+/**
+ * The troubles with partitions and slow links in a PostgreSQL lab, each with its expected headline and the expected
+ * outcome of further actions.
+ */
 export const linkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'primary-isolated',
     title: 'The primary is isolated',
     stage: [isolatePrimary],
-    ...noWrites,
+    ...expectsNoWrites,
     sequel: [{ writeOn: ['leader'], failOn: ['followers'] }],
   }),
   exactTrouble({
@@ -49,7 +52,7 @@ export const linkTroubles: readonly Trouble[] = [
       isolatePrimary,
       { on: 'follower', do: 'promote', reports: 'is beyond the cut and still a primary' },
     ],
-    ...split,
+    ...expectsSplit,
     sequel: [
       query('leader', 'CREATE TABLE old_side ()'),
       query('follower', 'CREATE TABLE new_side ()'),
@@ -76,7 +79,7 @@ export const linkTroubles: readonly Trouble[] = [
     name: 'port-cut',
     title: "Only the primary's port is cut",
     stage: [cutLinks('leader', 'followers', { port: 5432 })],
-    ...noWrites,
+    ...expectsNoWrites,
     sequel: [{ on: 'follower', do: 'promote' }, { on: 'leader', run: '! pg_isready' }, { writeOn: ['followers'] }],
   }),
   exactTrouble({
@@ -93,14 +96,14 @@ export const linkTroubles: readonly Trouble[] = [
     title: 'A synchronous primary is isolated',
     settings: synchronous,
     stage: [isolatePrimary],
-    ...noWrites,
+    ...expectsNoWrites,
   }),
   exactTrouble({
     name: 'synchronous-split',
     title: 'A standby was promoted while a synchronous primary is isolated',
     settings: synchronous,
     stage: [isolatePrimary, { on: 'follower', do: 'promote' }],
-    ...split,
+    ...expectsSplit,
     claims: [onlyNewPrimaryCommits],
     sequel: [failingQuery('leader', 'CREATE TABLE old_side ()'), query('follower', 'CREATE TABLE new_side ()')],
   }),

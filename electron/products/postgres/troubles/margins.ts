@@ -7,11 +7,14 @@ import { nodeLosses } from '../../../core/recipes/troubles/common.ts';
 
 const promote = sql('SELECT pg_promote()');
 
-/** Writes without waiting for standbys, so that they have something to copy. */
-const writeAhead: Move = { on: 'leader', run: sql('SET synchronous_commit = local', 'CREATE TABLE ahead ()') };
+/** Writes on the primary without waiting for standbys, so that they have something to replicate. */
+const writeOnPrimary: Move = { on: 'leader', run: sql('SET synchronous_commit = local', 'CREATE TABLE ahead ()') };
 const makeSynchronous: Move = { on: 'leader', run: set("synchronous_standby_names = 'ANY 1 (*)'") };
 
-/** States in which the verdict has to know which standbys could take over. */
+/**
+ * The troubles that test the verdict on a PostgreSQL lab in states where a standby may or may not be able to take over.
+ * `margin` is what the lab is expected to survive.
+ */
 export const marginTroubles: readonly Trouble[] = [
   ...nodeLosses.map(([act, state]) =>
     marginTrouble({
@@ -32,7 +35,7 @@ export const marginTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'standby-killed',
     title: 'The server of a standby was killed',
-    stage: [{ on: 'follower', run: asPostgres(`pkill -KILL -F ${pidFile}`) }, writeAhead],
+    stage: [{ on: 'follower', run: asPostgres(`pkill -KILL -F ${pidFile}`) }, writeOnPrimary],
     margin: afterPromotion(promote, 1, 'running'),
     warning: 'replica/stopped',
   }),
@@ -50,7 +53,7 @@ export const marginTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'split-loses-writes',
     title: 'A second primary lacks the writes of the first',
-    stage: [{ on: 'follower', run: promote }, writeAhead],
+    stage: [{ on: 'follower', run: promote }, writeOnPrimary],
     margin: {
       expect: 'split',
       claims: [copiesInSync(1)],
@@ -64,7 +67,7 @@ export const marginTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'synchronous-receivers-hang',
     title: 'Commits wait for standbys whose receivers hang',
-    stage: [makeSynchronous, { on: 'followers', run: asPostgres('pkill -STOP -f "walreceive[r]"') }, writeAhead],
+    stage: [makeSynchronous, { on: 'followers', run: asPostgres('pkill -STOP -f "walreceive[r]"') }, writeOnPrimary],
     margin: outage,
     warning: 'replica/behind',
   }),

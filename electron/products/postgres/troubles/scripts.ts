@@ -1,16 +1,19 @@
-/** Root in these nodes may neither move the data nor send signals to the server. */
+/**
+ * Wraps a shell line of a trouble so that it runs as the user postgres. Root in these nodes may neither move the data
+ * nor send signals to the server.
+ */
 export const asPostgres = (line: string) => `runuser -u postgres -- sh -c '${line}'`;
 
-/** Runs statements as the superuser. */
+/** Returns a shell line that runs SQL statements as the superuser. */
 export const sql = (...statements: readonly string[]) =>
   `psql -X -v ON_ERROR_STOP=1 ${statements.map((one) => `-c "${one}"`).join(' ')}`;
 
-/** Changes a setting of one server. */
+/** Returns a shell line that changes a setting of one server and reloads its configuration. */
 export const set = (setting: string) => sql(`ALTER SYSTEM SET ${setting}`, 'SELECT pg_reload_conf()');
 
-/** Restarts the server. */
+/** The shell line that restarts the server. */
 export const restart = 'systemctl restart postgresql';
 
-/** Runs a line as the owner of the data, while the server is stopped. */
+/** Returns a script that stops the server, runs a line as the user postgres, and starts the server again. */
 export const whileStopped = (line: string) =>
   `systemctl stop postgresql\n${asPostgres(line)}\nsystemctl start postgresql`;

@@ -12,7 +12,8 @@ import { marginTroubles } from './margins.ts';
 import { asPostgres, restart, set, sql, whileStopped } from './scripts.ts';
 
 /**
- * A client with `psql`. Only the superuser can read the copy on its own node.
+ * Returns the shell scripts of a test client that uses `psql`. `has` reads the replica on its own node, which only the
+ * superuser can do.
  * @param connect a script that sets libpq's variables for the client's login
  */
 export function psqlClient(database: string, connect: string): ClientScripts {
@@ -28,7 +29,11 @@ export function psqlClient(database: string, connect: string): ClientScripts {
   };
 }
 
-const on =
+/**
+ * Returns a builder of troubles that run one script on the primary or on a standby, and expect a warning about that
+ * node.
+ */
+const troubleOn =
   (who: 'leader' | 'follower', expect: Expected) =>
   (name: string, title: string, run: string, says: Says): Trouble => ({
     name,
@@ -38,14 +43,17 @@ const on =
     expect,
   });
 
-/** The advice for each of these takes the change back. */
-const onPrimary = (...given: Parameters<typeof onStandby>): Trouble => ({
-  ...on('leader', 'no-writes')(...given),
+/** Declares a trouble on the primary that blocks writes, and whose advice fully reverts it. */
+const onPrimary = (...args: Parameters<typeof onStandby>): Trouble => ({
+  ...troubleOn('leader', 'no-writes')(...args),
   leavesNoTrace: true,
 });
-const onStandby = on('follower', 'followers');
+const onStandby = troubleOn('follower', 'followers');
 
-/** What can happen to the primary of any recipe with PostgreSQL. @param role of its clients */
+/**
+ * Returns the troubles of the primary that apply to every recipe with PostgreSQL.
+ * @param role the name of the clients' role
+ */
 export const primaryTroubles = (role: string): readonly Trouble[] => [
   onPrimary('primary-killed', 'The server of the primary was killed', asPostgres(`pkill -KILL -F ${pidFile}`), {}),
   {
@@ -90,8 +98,9 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
     },
   },
   {
-    // Its advice can be to wait for any standby, which is not the state before.
-    ...on('leader', 'no-writes')(
+    // This one does not use `onPrimary`: its advice can be to wait for any standby, which does not restore the previous
+    // state.
+    ...troubleOn('leader', 'no-writes')(
       'synchronous-typo',
       'Commits wait for a standby that does not exist',
       set("synchronous_standby_names = 'typo'"),
@@ -117,7 +126,10 @@ export const primaryTroubles = (role: string): readonly Trouble[] => [
   },
 ];
 
-/** The files of the log may not fit into the small disk, so only new ones get there. */
+/**
+ * A script that puts `pg_wal` on a small disk and fills that disk. The existing WAL files may not fit there, so they
+ * are only linked, and only new ones are written to it.
+ */
 export const fillLogDisk = `${whileStopped(
   `mv ${walFolder} ${dataFolder}.wal && mkdir /dev/shm/wal && ln -s ${dataFolder}.wal/* /dev/shm/wal/ && ln -s /dev/shm/wal ${walFolder}`,
 )}\n${fillSmallDisk}`;
@@ -216,8 +228,9 @@ const standbyTroubles: readonly Trouble[] = [
 ];
 
 /**
- * For `quorate recipe test`. libpq finds the primary among the addresses.
- * @param role of its clients, and their database
+ * Returns all troubles of the PostgreSQL recipe: the faults that `quorate recipe test` injects, each with the warning
+ * that Quorate must show. The client gets all addresses, and libpq finds the primary among them.
+ * @param role the name of the clients' role and database
  */
 export const troublesOf = (role: string): RecipeTroubles => ({
   client: psqlClient(
