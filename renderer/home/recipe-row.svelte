@@ -17,9 +17,13 @@
   import { lineOf } from './recipe-groups.ts';
   import SmallDrawing from './small-drawing.svelte';
 
+  /**
+   * One recipe on the home page: a drawing of its default lab, its description, and the buttons that deploy it. The
+   * user's own recipes also show their test status and a menu.
+   */
   interface Props {
     recipe: RecipeCard;
-    /** False while there is no engine. */
+    /** Whether the deploy buttons are enabled. False while there is no engine. */
     enabled: boolean;
     busy: boolean;
     onDeploy: () => void;
@@ -28,12 +32,12 @@
   let { recipe, enabled, busy, onDeploy, onOptions }: Props = $props();
 
   const shell = getShell();
-  const image = $derived.by(() => {
+  const imageStatus = $derived.by(() => {
     if (recipe.imageError !== undefined) return '';
-    const isLater = recipe.version !== undefined && recipe.image === 'to-build';
-    return isLater ? words.home.imageLater : words.home.image[recipe.image];
+    const isBuiltOnDeploy = recipe.version !== undefined && recipe.image === 'to-build';
+    return isBuiltOnDeploy ? words.home.imageLater : words.home.image[recipe.image];
   });
-  const line = $derived(lineOf(recipe));
+  const tagline = $derived(lineOf(recipe));
   const items: readonly MenuItem[] = [
     {
       id: 'show',
@@ -49,11 +53,14 @@
   <div class="about">
     <div class="title">
       <h3>{recipe.title}</h3>
-      {#if image !== ''}<span class="dim t11">{image}</span>{/if}
+      {#if imageStatus !== ''}<span class="dim t11">{imageStatus}</span>{/if}
     </div>
     {#if recipe.imageError === undefined}
-      <p class="line sub t12" title={[line, recipe.summary].filter((one, at) => at === 0 || one !== line).join('\n')}>
-        {line}
+      <p
+        class="line sub t12"
+        title={[tagline, recipe.summary].filter((one, at) => at === 0 || one !== tagline).join('\n')}
+      >
+        {tagline}
       </p>
     {:else}
       <ImageFailure recipe={recipe.title} error={recipe.imageError} />
@@ -89,7 +96,7 @@
 </article>
 
 <style>
-  /* Four rows fill a group. */
+  /* The height is chosen so that four rows fill a group. */
   article {
     display: grid;
     flex: 0 0 auto;
@@ -120,7 +127,7 @@
     grid-area: 1 / 2;
     padding-right: 8px;
   }
-  /* Without a third line, the text and the buttons stand in the middle beside the drawing. */
+  /* Without a third line, the text and the buttons are centred vertically beside the drawing. */
   article:not(:has(.more)) > :is(.about, .buttons) {
     grid-row: 1 / span 2;
   }

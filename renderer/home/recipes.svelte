@@ -15,9 +15,10 @@
   import { recipeGroups } from './recipe-groups.ts';
   import RecipeRow from './recipe-row.svelte';
 
+  /** The section of the home page that lists the recipes in columns, ready to be deployed. */
   interface Props {
     onOptions: (recipe: RecipeCard) => void;
-    /** Shows an error under that title. */
+    /** Runs `work`, and shows its error under that title. */
     attempt: (title: string, work: () => Promise<void>) => Promise<void>;
   }
   let { onOptions, attempt }: Props = $props();
@@ -25,13 +26,13 @@
   const { stores } = shell;
   const tasks = new LabTasks(shell);
 
-  /** More recipes than this may be out of sight. */
-  const manyRecipes = 14;
-  /** Kind of the recipe whose deploy is being started. */
+  /** With more recipes than this, some may be scrolled out of view, so a filter field is shown. */
+  const maxRecipesWithoutFilter = 14;
+  /** The `kind` of the recipe whose deploy is being started. */
   let deploying = $state<string | null>(null);
-  let typed = $state('');
-  const hasFilter = $derived((stores.recipes?.length ?? 0) > manyRecipes);
-  const groups = $derived(recipeGroups(stores.recipes ?? [], hasFilter ? typed : ''));
+  let filterText = $state('');
+  const hasFilter = $derived((stores.recipes?.length ?? 0) > maxRecipesWithoutFilter);
+  const groups = $derived(recipeGroups(stores.recipes ?? [], hasFilter ? filterText : ''));
 
   async function deploy(recipe: RecipeCard): Promise<void> {
     deploying = recipe.kind;
@@ -42,7 +43,7 @@
 
 <HomeSection id="deploy" title={words.home.deploy} note={words.home.deployNote} isRegion>
   {#snippet actions()}
-    {#if hasFilter}<FilterField name={words.home.filterRecipes} bind:value={typed} />{:else}<Legend />{/if}
+    {#if hasFilter}<FilterField name={words.home.filterRecipes} bind:value={filterText} />{:else}<Legend />{/if}
     <Button
       small
       kind="quiet"
@@ -81,7 +82,7 @@
             </div>
           </div>
         {:else}
-          <p class="dim" role="status">{words.home.noRecipeMatches(typed)}</p>
+          <p class="dim" role="status">{words.home.noRecipeMatches(filterText)}</p>
         {/each}
       {/if}
     </div>
@@ -93,7 +94,7 @@
     display: grid;
     grid-template: minmax(0, 1fr) / repeat(3, minmax(0, 1fr));
     gap: var(--between);
-    /* The page gives it its height, so that a long list scrolls instead of making the page longer. */
+    /* The page sets this element's height, so that a long list scrolls instead of making the page longer. */
     contain: size;
   }
   .four {

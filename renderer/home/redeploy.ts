@@ -3,18 +3,20 @@ import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { LabDocuments } from '../../shared/rpc/calls/lab-calls.ts';
 
 /**
- * Fills in the form for another lab like this one: the same request without its name, with the files of this lab as
- * texts. Leaves out settings that the recipe no longer has, and the actions that ran after the deploy, which were meant
- * for this lab only.
+ * Builds the request for a new lab like an existing one: the same request without its name, and with the lab's files as
+ * text settings. Leaves out settings that the recipe does not have any more, and the actions that ran after the deploy,
+ * which were meant for the existing lab only.
  */
 export function requestLike(
   recipe: Pick<RecipeCard, 'parameters'>,
   { request, documents }: LabDocuments,
 ): Partial<LabRequest> {
-  const texts = documents.flatMap(({ setting, text }) => (setting === undefined ? [] : [[setting, text] as const]));
-  const known = new Set(recipe.parameters.map(({ key }) => key));
-  const settings = Object.entries({ ...request.settings, ...Object.fromEntries(texts) }).filter(([key]) =>
-    known.has(key),
+  const fileSettings = documents.flatMap(({ setting, text }) =>
+    setting === undefined ? [] : [[setting, text] as const],
+  );
+  const parameterKeys = new Set(recipe.parameters.map(({ key }) => key));
+  const settings = Object.entries({ ...request.settings, ...Object.fromEntries(fileSettings) }).filter(([key]) =>
+    parameterKeys.has(key),
   );
   const { nodes, memoryMiB, on, vm } = request;
   return {

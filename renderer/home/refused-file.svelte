@@ -8,7 +8,10 @@
   import Dialog from '../parts/dialog.svelte';
   import Mistakes from '../parts/mistakes.svelte';
 
-  /** The mistakes of a file that was imported, each with its line and remedy. */
+  /**
+   * A dialog that lists the validation errors of an imported file, each with its line and fix. If the recipe is known,
+   * it offers to open the deploy dialog with what could be read.
+   */
   interface Props {
     name: string;
     checked: CheckedFile;

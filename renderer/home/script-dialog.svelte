@@ -9,6 +9,7 @@
   import Dialog from '../parts/dialog.svelte';
   import Notice from '../parts/notice.svelte';
 
+  /** A dialog that shows the shell script that deploys a lab, for copying or saving. */
   interface Props {
     lab: string;
     onClose: () => void;
@@ -20,7 +21,7 @@
 
   $effect(() => {
     shell.client.call('lab.script', { lab }).then(
-      (answer) => (script = answer.script),
+      (response) => (script = response.script),
       (thrown: unknown) => (error = toWireError(thrown)),
     );
   });

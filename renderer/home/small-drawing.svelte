@@ -2,6 +2,7 @@
   import type { GlyphKind } from '../parts/kinds.ts';
   import { draw, glyph } from './drawing.ts';
 
+  /** A small SVG drawing of a cluster for the home page, in which each node is a row of role glyphs. */
   interface Props {
     /** The glyphs of each node. */
     nodes: readonly (readonly GlyphKind[])[];
@@ -11,7 +12,7 @@
   let { nodes, boxes = false }: Props = $props();
   const padding = $derived(boxes ? 6 : 0);
   const { nodes: drawn, box, width, height } = $derived(draw(nodes, padding, boxes ? 8 : 3));
-  /** Nodes with one glyph have room to be larger. */
+  /** The drawing with boxes, which is used on the cards of labs, has room to be larger. */
   const zoom = $derived(boxes ? 1.25 : 1);
 </script>
 

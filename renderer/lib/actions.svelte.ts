@@ -1,39 +1,39 @@
 import { SvelteSet } from 'svelte/reactivity';
 
-/** An entry of the palette: an action, or a node or lab to go to. */
+/** An entry of the command palette: an action, or a node or lab to go to. */
 export interface Action {
   readonly id: string;
-  /** Begins with a verb, e.g. `Destroy microovn-1…`. */
+  /** The title, which begins with a verb, e.g. `Destroy microovn-1…`. */
   readonly title: string;
-  /** Group in the list, e.g. `Labs`, `node-1`. */
+  /** The group under which the entry is listed, e.g. `Labs` or `node-1`. */
   readonly group: string;
-  /** Further words that find it, e.g. the role of its node. */
+  /** Extra search keywords, e.g. the role of the entry's node. */
   readonly also?: string;
-  /** The lab that it is about. */
+  /** The lab that the entry is about. */
   readonly lab?: string;
-  /** It changes its lab, so it is never the default while another one is open. */
+  /** Set if the entry changes its lab. It is then never the default selection while another lab is open. */
   readonly changes?: true;
-  /** It is one of hundreds, so it is only listed if it is searched for, and after all others. */
+  /** Set if the entry is one of hundreds. It is then only listed in search results, and after all other entries. */
   readonly lookUp?: true;
-  /** It only opens something to read, so other entries with the same words come first. */
+  /** Set if the entry only opens something to read. Other entries that match the same search rank higher. */
   readonly reads?: true;
-  /** Keyboard shortcut, e.g. `B`. */
+  /** The keyboard shortcut, e.g. `B`. */
   readonly keys?: string;
-  /** Why the action is not possible now. It is shown, but cannot be run. */
+  /** Why the action is not possible now. The entry is still shown, but cannot be run. */
   readonly unavailable?: string;
   run(): void;
 }
 
 /**
- * All entries of the palette. Each screen adds its own while it is shown, as a function that is called each time the
- * palette needs them.
+ * The registry of the command palette's entries. Each screen registers its own while it is shown, as a function that is
+ * called each time the palette needs them.
  */
 export class Actions {
   readonly #sources = new SvelteSet<() => readonly Action[]>();
-  #wanted = $state.raw<string | null>(null);
+  #requestedId = $state.raw<string | null>(null);
 
   /**
-   * Adds entries. Returns a function that removes them, for use as `$effect(() => shell.actions.offer(() => …))`.
+   * Registers a source of entries. Returns a function that removes it, for use as the clean-up of an `$effect`.
    * @param lab the lab that all of them are about
    */
   offer(source: () => readonly Action[], lab?: string): () => void {
@@ -46,18 +46,18 @@ export class Actions {
     return [...this.#sources].flatMap((source) => source());
   }
 
-  /** Runs an action of a screen that is still being opened, as soon as the screen adds it. */
+  /** Requests an action of a screen that is still being opened. It runs as soon as the screen registers it. */
   want(id: string): void {
-    this.#wanted = id;
+    this.#requestedId = id;
   }
 
-  /** The wanted action, once a screen has added it. `app.svelte` runs it. Reactive. */
+  /** The requested action, once a screen has registered it. `app.svelte` runs it. Reactive. */
   get wanted(): Action | undefined {
-    return this.#wanted === null ? undefined : this.all.find((action) => action.id === this.#wanted);
+    return this.#requestedId === null ? undefined : this.all.find((action) => action.id === this.#requestedId);
   }
 
-  /** After the wanted action was run. */
+  /** Clears the requested action, after it has been run. */
   forget(): void {
-    this.#wanted = null;
+    this.#requestedId = null;
   }
 }

@@ -1,13 +1,15 @@
-/** Bytes as Base64, for calls whose input is JSON. */
+/** Encodes bytes as Base64, for backend calls, whose input is JSON. */
 export function toBase64(bytes: Uint8Array): string {
-  let letters = '';
-  // One letter for each byte. All at once would be too many arguments, and spreading them is slower.
+  let binary = '';
+  // Build a binary string with one character per byte, in chunks. One call for all bytes would have too many arguments,
+  // and spread syntax is slower than `Reflect.apply`.
   for (let at = 0; at < bytes.length; at += 8192)
-    letters += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + 8192)) as string;
-  return btoa(letters);
+    binary += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + 8192)) as string;
+  return btoa(binary);
 }
 
+/** Decodes Base64 to bytes. */
 export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
-  const letters = atob(text);
-  return new Uint8Array(letters.length).map((_zero, at) => letters.charCodeAt(at));
+  const binary = atob(text);
+  return new Uint8Array(binary.length).map((_zero, at) => binary.charCodeAt(at));
 }

@@ -2,15 +2,18 @@
 export interface ChosenFile {
   readonly file: File;
   /**
-   * Reads the file again after it changed. Only some browsers have it, and only for pages of this machine or with
-   * HTTPS.
+   * A handle with which the file can be read again after it has changed. Only some browsers provide one, and only in a
+   * secure context (localhost or HTTPS).
    */
   readonly handle: FileSystemFileHandle | null;
 }
 
 declare global {
   interface Window {
-    /** In Chrome and Edge, but not in TypeScript's DOM types. See https://wicg.github.io/file-system-access/ */
+    /**
+     * Available in Chrome and Edge, but missing from TypeScript's DOM types. See
+     * https://wicg.github.io/file-system-access/
+     */
     readonly showOpenFilePicker?: (options: {
       readonly types: readonly { readonly accept: Readonly<Record<string, readonly string[]>> }[];
     }) => Promise<readonly FileSystemFileHandle[]>;
@@ -21,18 +24,20 @@ declare global {
 }
 
 /**
- * Shows the system's dialog for a file. Resolves to null if the user cancels it. Only works right after a click or key.
- * @param type e.g. `text/markdown`, with its endings, e.g. `.md`
+ * Shows the system's file dialog. Resolves to null if the user cancels it. Only works right after a click or a key
+ * press.
+ * @param type the MIME type, e.g. `text/markdown`
+ * @param extensions its file extensions, e.g. `.md`
  * @param needsHandle false in the desktop app, which knows the path of a file
  */
 export async function chooseFile(
   type: string,
-  endings: readonly string[],
+  extensions: readonly string[],
   needsHandle: boolean,
 ): Promise<ChosenFile | null> {
   if (needsHandle && window.showOpenFilePicker !== undefined) {
     try {
-      const [handle] = await window.showOpenFilePicker({ types: [{ accept: { [type]: endings } }] });
+      const [handle] = await window.showOpenFilePicker({ types: [{ accept: { [type]: extensions } }] });
       return handle === undefined ? null : { file: await handle.getFile(), handle };
     } catch (error) {
       if (error instanceof DOMException && error.name === 'AbortError') return null;
@@ -41,7 +46,7 @@ export async function chooseFile(
   }
   const input = document.createElement('input');
   input.type = 'file';
-  input.accept = endings.join(',');
+  input.accept = extensions.join(',');
   return new Promise((resolve) => {
     input.addEventListener('change', () => {
       const file = input.files?.[0];
@@ -52,15 +57,15 @@ export async function chooseFile(
   });
 }
 
-/** The first file of a drop. Has to be called during the event. Null if something else was dropped. */
+/** Returns the first file of a drop, or null if something else was dropped. Has to be called during the drop event. */
 export function droppedFile({ files, items }: DataTransfer): Promise<ChosenFile> | null {
   const [file] = files;
   if (file === undefined) return null;
   const item = [...items].find(({ kind }) => kind === 'file');
-  const asking = item?.getAsFileSystemHandle?.() ?? Promise.resolve(null);
-  const chosen = (handle: FileSystemHandle | null) => ({
+  const pendingHandle = item?.getAsFileSystemHandle?.() ?? Promise.resolve(null);
+  const withHandle = (handle: FileSystemHandle | null) => ({
     file,
     handle: handle instanceof FileSystemFileHandle ? handle : null,
   });
-  return asking.then(chosen, () => chosen(null));
+  return pendingHandle.then(withHandle, () => withHandle(null));
 }

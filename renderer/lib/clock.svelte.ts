@@ -1,6 +1,9 @@
 import { createSubscriber } from 'svelte/reactivity';
 
-/** The current time in milliseconds. Reactive: updates every `everyMs` while something on the screen uses it. */
+/**
+ * Creates a reactive clock. Its `now` is the current time in milliseconds, and updates every `everyMs` while something
+ * on the screen uses it.
+ */
 export function clock(everyMs: number): { readonly now: number } {
   const subscribe = createSubscriber((update) => {
     const timer = setInterval(update, everyMs);
@@ -14,7 +17,7 @@ export function clock(everyMs: number): { readonly now: number } {
   };
 }
 
-/** For ages of a few seconds. */
+/** A clock that ticks ten times a second, for showing ages of a few seconds. */
 export const tenths = clock(100);
-/** For ages in minutes. */
+/** A clock that ticks once a second, for showing ages in minutes. */
 export const seconds = clock(1000);

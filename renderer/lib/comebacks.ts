@@ -8,11 +8,11 @@ import { remedyTitle } from './remedy-title.ts';
 import type { Shell } from './shell.svelte.ts';
 import { words } from './words.ts';
 
-type OnNodes = Extract<Remedy, { nodes: unknown }>;
+type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
 
 /**
- * What follows the check before nodes are brought back. `go`: `asked` says whether the user had to agree. `instead`:
- * they chose the safe way.
+ * The outcome of the split-brain check before nodes are brought back. `go`: proceed, and `asked` says whether the user
+ * had to confirm. `instead`: the user chose the safe alternative.
  */
 export type Decision =
   | { readonly to: 'go'; readonly asked: boolean }
@@ -20,43 +20,56 @@ export type Decision =
   | { readonly to: 'instead'; readonly remedy: Remedy };
 
 /**
- * Asks before nodes are started, resumed, reconnected or restarted, if that would make a second primary. Every such
- * button goes through this.
- * @param does the title of the risky button, if it is not that of the remedy
+ * Asks for confirmation before nodes are started, resumed, reconnected or restarted, if that would create a second
+ * primary (split brain). Every such button goes through this function.
+ * @param buttonTitle the title of the risky button, if it is not that of the remedy
  */
-export async function checkComeback(shell: Shell, lab: string, remedy: OnNodes, does?: string): Promise<Decision> {
+export async function checkComeback(
+  shell: Shell,
+  lab: string,
+  remedy: NodeRemedy,
+  buttonTitle?: string,
+): Promise<Decision> {
   const recipe = shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? '');
   if (remedy.do === 'kill' || recipe?.databases.every(hasVotes) === true) return { to: 'go', asked: false };
-  const view = await presentView(shell, lab);
+  const view = await getCurrentView(shell, lab);
   if (view === undefined) return { to: 'cancel' };
   const actions = shell.stores.recipe(view.request.recipe)?.actions ?? [];
-  const second = secondPrimaryBy(view, remedy, actions);
-  // Of several primaries that are down, each alone is only a risk if it is the older one.
-  const caution = second?.caution ?? remedy.caution;
+  const splitBrain = secondPrimaryBy(view, remedy, actions);
+  // The remedy can carry its own caution: if several primaries are down, bringing back one alone is only a risk if it
+  // is the older one.
+  const caution = splitBrain?.caution ?? remedy.caution;
   if (caution === undefined) return { to: 'go', asked: false };
-  const safe = second?.safe ?? null;
-  const question = questionOf(does ?? remedyTitle(remedy, actions), caution, safe && remedyTitle(safe, actions));
+  const safeRemedy = splitBrain?.safe ?? null;
+  const question = buildQuestion(
+    buttonTitle ?? remedyTitle(remedy, actions),
+    caution,
+    safeRemedy && remedyTitle(safeRemedy, actions),
+  );
   const answer = await shell.questions.choose(question);
-  if (answer === 'instead' && safe !== null) return { to: 'instead', remedy: safe };
+  if (answer === 'instead' && safeRemedy !== null) return { to: 'instead', remedy: safeRemedy };
   return answer === 'yes' ? { to: 'go', asked: true } : { to: 'cancel' };
 }
 
-function questionOf(title: string, caution: SecondPrimary['caution'], instead: string | null): Question {
-  const does = title.replace('…', '');
+function buildQuestion(title: string, caution: SecondPrimary['caution'], instead: string | null): Question {
+  const actionText = title.replace('…', '');
   return {
-    title: `${does}?`,
+    title: `${actionText}?`,
     lead: caution,
     keep: words.common.cancel,
-    go: words.ask.anyway(does),
+    go: words.ask.anyway(actionText),
     risky: { instead },
   };
 }
 
-/** The view that the screen of the lab shows, or else a new one. Undefined after an error, which the user is shown. */
-async function presentView(shell: Shell, lab: string): Promise<LabView | undefined> {
+/**
+ * Returns the view that the lab's screen shows, or else inspects the lab. Returns undefined after an error, which is
+ * shown to the user.
+ */
+async function getCurrentView(shell: Shell, lab: string): Promise<LabView | undefined> {
   const { route } = shell.router;
-  const shown = route.page === 'lab' && route.lab === lab ? await firstView(shell.client, lab) : null;
-  const isAsking = shown?.databases.some(({ replicas }) => replicas.some(({ asking }) => asking === true));
-  if (shown !== null && isAsking !== true) return shown;
+  const shownView = route.page === 'lab' && route.lab === lab ? await firstView(shell.client, lab) : null;
+  const hasPendingQueries = shownView?.databases.some(({ replicas }) => replicas.some(({ asking }) => asking === true));
+  if (shownView !== null && hasPendingQueries !== true) return shownView;
   return shell.attempt(shell.client.call('lab.inspect', { lab, usage: false, warnings: false }));
 }

@@ -7,8 +7,8 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 import type { Transport } from '../../shared/rpc/transport.ts';
 
 /**
- * `connecting`: no response yet since the page was opened. `away`: not reachable. `refused`: the backend does not
- * accept this page.
+ * The state of the page's connection to the backend. `connecting`: no response yet since the page was opened. `away`:
+ * not reachable. `refused`: the backend does not accept this page.
  */
 export type ConnectionState = 'connecting' | 'open' | 'away' | 'refused';
 
@@ -18,31 +18,34 @@ export type ConnectionState = 'connecting' | 'open' | 'away' | 'refused';
  */
 export type Dial = () => Promise<Transport>;
 
-/** Pauses between attempts, in milliseconds. The last one repeats. */
-const pauses = [250, 500, 1000, 2000] as const;
+/** The delays between reconnection attempts. The last one repeats. */
+const retryDelaysMs = [250, 500, 1000, 2000] as const;
 
 /**
- * The only client of the page. Reconnects if the connection is lost, and then subscribes to all topics again, so that
- * the screens get current values. Calls before the first connection wait for it. Later calls without a connection
- * reject with `door/closed`.
+ * The page's one RPC client for the backend. It reconnects if the connection is lost, and then subscribes to all topics
+ * again, so that the screens get current values. Calls before the first connection wait for it. Later calls without a
+ * connection reject with `door/closed`.
  */
 export class Connection implements Client {
   #state = $state.raw<ConnectionState>('connecting');
   #refusal = $state.raw('');
   #inner: Client | null = null;
   #attempts = 0;
-  /** Refusals in a row. A single one can also mean that the backend was starting, or that a network changed. */
+  /**
+   * The number of consecutive refusals. A single one can also mean that the backend was starting, or that a network
+   * changed.
+   */
   #refusals = 0;
   #closed = false;
   #retry: ReturnType<typeof setTimeout> | undefined;
-  #topics: readonly (() => void)[] = [];
+  #subscriptions: readonly (() => void)[] = [];
   #waiting: (() => void)[] = [];
 
   constructor(private readonly dial: Dial) {
     void this.#open();
   }
 
-  /** Reactive. */
+  /** The state of the connection. Reactive. */
   get state(): ConnectionState {
     return this.#state;
   }
@@ -52,7 +55,7 @@ export class Connection implements Client {
     return this.#refusal;
   }
 
-  /** Tries immediately, without waiting for the end of the pause. */
+  /** Tries to reconnect immediately, without waiting for the retry delay. */
   tryNow(): void {
     if (this.#state === 'open' || this.#state === 'connecting') return;
     clearTimeout(this.#retry);
@@ -71,21 +74,21 @@ export class Connection implements Client {
     onValue: (value: TopicValue<N>) => void,
     onEnd: (error: WireError | null) => void = () => undefined,
   ): () => void {
-    let undo: () => void = () => undefined;
+    let unsubscribe: () => void = () => undefined;
     const open = () => {
-      undo =
+      unsubscribe =
         this.#inner?.subscribe(name, input, onValue, (error) => {
-          // After a lost connection, the page subscribes to the topic again.
+          // A lost connection does not end the subscription: it is opened again after the reconnect.
           if (error?.code === 'door/closed') return;
           this.#drop(open);
           onEnd(error);
-        }) ?? undo;
+        }) ?? unsubscribe;
     };
-    this.#topics = [...this.#topics, open];
+    this.#subscriptions = [...this.#subscriptions, open];
     if (this.#inner !== null) open();
     return () => {
       this.#drop(open);
-      undo();
+      unsubscribe();
     };
   }
 
@@ -106,7 +109,7 @@ export class Connection implements Client {
   }
 
   #drop(open: () => void): void {
-    this.#topics = this.#topics.filter((other) => other !== open);
+    this.#subscriptions = this.#subscriptions.filter((other) => other !== open);
   }
 
   async #open(): Promise<void> {
@@ -119,36 +122,36 @@ export class Connection implements Client {
           transport.onClose((reason) => {
             this.#inner = null;
             listener(reason);
-            if (!this.#closed) this.#lost('away');
+            if (!this.#closed) this.#scheduleReconnect('away');
           }),
       };
       this.#inner = new RpcClient(watched);
       this.#attempts = 0;
       this.#refusals = 0;
-      this.#settle('open');
-      for (const open of this.#topics) open();
+      this.#setState('open');
+      for (const open of this.#subscriptions) open();
     } catch (error) {
       if (this.#closed) return;
       const isRefused = error instanceof LabError && error.code === 'auth/refused';
       if (isRefused) this.#refusal = error.message;
-      this.#lost(isRefused ? 'refused' : 'away');
+      this.#scheduleReconnect(isRefused ? 'refused' : 'away');
     }
   }
 
-  #lost(state: 'away' | 'refused'): void {
-    this.#settle(state);
+  #scheduleReconnect(state: 'away' | 'refused'): void {
+    this.#setState(state);
     this.#refusals = state === 'refused' ? this.#refusals + 1 : 0;
     // If the token is refused several times in a row, it will not become valid.
-    if (this.#refusals > pauses.length) return;
-    const pause = pauses[Math.min(this.#attempts, pauses.length - 1)];
+    if (this.#refusals > retryDelaysMs.length) return;
+    const delayMs = retryDelaysMs[Math.min(this.#attempts, retryDelaysMs.length - 1)];
     this.#attempts += 1;
-    this.#retry = setTimeout(() => void this.#open(), pause);
+    this.#retry = setTimeout(() => void this.#open(), delayMs);
   }
 
-  #settle(state: ConnectionState): void {
+  #setState(state: ConnectionState): void {
     this.#state = state;
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const go of waiting) go();
+    for (const resume of waiting) resume();
   }
 }

@@ -4,8 +4,8 @@ import type { Dial } from './connection.svelte.ts';
 import { words } from './words.ts';
 
 /**
- * The preload script of the desktop window sets `window.quorate` to this. It responds to `connect` with a port in a
- * message event.
+ * The API that the desktop window's preload script exposes as `window.quorate`. It responds to `connect` by posting a
+ * message port to the window.
  */
 export interface Bridge {
   connect(): void;
@@ -22,27 +22,27 @@ declare global {
 const storageKey = 'quorate.token';
 
 /**
- * Moves the token from the fragment `#token=…` of the address to the session storage of this tab, so that it does not
- * get into the history, bookmarks or screenshots. Returns the token of this tab, or `''`.
+ * Moves the access token from the URL fragment `#token=…` to this tab's session storage, so that it does not get into
+ * the history, bookmarks or screenshots. Returns the token of this tab, or `''`.
  */
 export function takeToken(
   location: Pick<Location, 'hash' | 'pathname' | 'search'>,
   history: Pick<History, 'replaceState'>,
   storage: Pick<Storage, 'getItem' | 'setItem'>,
 ): string {
-  const found = /^#(?:.*&)?token=([\w-]+)(?:&(.*))?$/.exec(location.hash);
-  if (found !== null) {
-    storage.setItem(storageKey, found[1] ?? '');
-    history.replaceState(null, '', `${location.pathname}${location.search}#${found[2] ?? '/'}`);
+  const match = /^#(?:.*&)?token=([\w-]+)(?:&(.*))?$/.exec(location.hash);
+  if (match !== null) {
+    storage.setItem(storageKey, match[1] ?? '');
+    history.replaceState(null, '', `${location.pathname}${location.search}#${match[2] ?? '/'}`);
   }
   return storage.getItem(storageKey) ?? '';
 }
 
 /**
- * Milliseconds before each further attempt. Browsers cancel a socket that is being opened when a network of this
- * machine appears or goes, and to the page this looks like a refusal.
+ * The delay before each retry of a WebSocket. Browsers cancel a socket that is being opened when a network of this
+ * machine appears or disappears, and to the page this looks like a refusal.
  */
-const pauses = [50, 100, 200, 400];
+const retryDelaysMs = [50, 100, 200, 400];
 
 /**
  * Connects with a WebSocket to the same origin. The token is sent as a sub-protocol, so that it is not in the address
@@ -58,9 +58,11 @@ export function dialSocket(origin: string, token: string): Dial {
     });
   return async () => {
     let transport = await open();
-    for (const pause of pauses) transport ??= await new Promise((resolve) => setTimeout(resolve, pause)).then(open);
+    for (const delayMs of retryDelaysMs)
+      transport ??= await new Promise((resolve) => setTimeout(resolve, delayMs)).then(open);
     if (transport !== null) return transport;
-    // Browsers do not say why a socket was refused. If the page itself can still be loaded, the backend is there.
+    // Browsers do not say why a socket was refused. If the page itself can still be loaded, the backend is running, so
+    // it must have rejected the token.
     await fetch(origin, { cache: 'no-store' }).catch(() => {
       throw new LabError('door/closed', 'The Quorate backend is not responding.');
     });

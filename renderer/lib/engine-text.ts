@@ -3,19 +3,19 @@ import type { MarkKind } from '../parts/kinds.ts';
 import { memory } from './format.ts';
 import { words } from './words.ts';
 
-/** The state of the container engine in one line of the top bar. */
+/** The state of the container engine, as the top bar shows it in one line. */
 export interface EngineStatus {
   readonly mark: MarkKind;
   readonly tone: 'plain' | 'danger' | 'dim';
   readonly title: string;
-  /** Cores and memory, or `''` if unknown. */
+  /** The engine's cores and memory, or `''` if unknown. */
   readonly facts: string;
 }
 
-/** While there is no connection to the backend. */
+/** The status to show while there is no connection to the backend. */
 export const engineUnknown: EngineStatus = { mark: 'todo', tone: 'dim', title: words.engine.unknown, facts: '' };
 
-/** @param health null until the backend has sent it */
+/** Builds the top bar's status from the engine's health. @param health null until the backend has sent it */
 export function engineStatus(health: EngineHealth | null): EngineStatus {
   if (health === null || health.state === 'looking')
     return { mark: 'run', tone: 'dim', title: words.engine.looking, facts: '' };
@@ -37,21 +37,21 @@ export function engineStatus(health: EngineHealth | null): EngineStatus {
   }
 }
 
-/** `Docker`, `Podman`, or a general name if there is no engine. */
+/** Returns the engine's display name: `Docker`, `Podman`, or a general name if there is no engine. */
 export function engineName(health: EngineHealth): string {
   if (health.engine === null) return words.engine.any;
   return health.engine.charAt(0).toUpperCase() + health.engine.slice(1);
 }
 
 /**
- * The text of a notice below its title: the message without a first sentence that repeats the title, and all tried
- * sockets that the message does not mention.
+ * Builds the body of a notice about an unusable engine. `text` is the health message without a first sentence that
+ * repeats the title; `tried` has the tried sockets that the message does not already mention.
  */
 export function engineReason(
   { message, tried }: EngineHealth,
   title: string,
 ): Pick<EngineHealth, 'tried'> & { text: string } {
   const text = message.startsWith(`${title}. `) ? message.slice(title.length + 2) : message;
-  const placeOf = (line: string) => line.split(': ')[0] ?? line;
-  return { text, tried: tried.filter((line) => !message.includes(line) && !message.includes(placeOf(line))) };
+  const getSocket = (line: string) => line.split(': ')[0] ?? line;
+  return { text, tried: tried.filter((line) => !message.includes(line) && !message.includes(getSocket(line))) };
 }

@@ -1,36 +1,38 @@
-/** A match of a typed word in a text. */
+/** A match of a search word in a text. */
 export interface Match {
   /** Higher is better. */
   readonly score: number;
-  /** Indices of the matched characters, ascending. */
+  /** The indices of the matched characters, in ascending order. */
   readonly at: readonly number[];
 }
 
-/** How well a word was found. */
+/**
+ * The score of each kind of match: a whole word, the start of a word, a substring inside a word, or an abbreviation.
+ */
 export const scores = { whole: 10, start: 8, inside: 3, letters: 2 } as const;
 
 /**
- * Finds a word in lower case in a text: as a whole word, as the start of one, inside of one, as some of its letters
+ * Finds a lower-case search word in a text: as a whole word, as the start of one, inside one, as some of its letters
  * (`dstry`), or as initials. Letters that are scattered over several words do not count, since they would find `help`
  * in "Use the light theme".
  */
 export function fuzzy(word: string, text: string): Match | null {
   const lower = text.toLowerCase();
-  return exact(word, lower) ?? abbreviated(word, lower);
+  return matchSubstring(word, lower) ?? matchAbbreviation(word, lower);
 }
 
-/** Like {@link fuzzy}, but only as whole words. */
+/** Finds a lower-case search word in a text, but only as a whole word. */
 export function whole(word: string, text: string): Match | null {
-  const match = exact(word, text.toLowerCase());
+  const match = matchSubstring(word, text.toLowerCase());
   return match?.score === scores.whole ? match : null;
 }
 
-const isInWord = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
+const isWordCharacter = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
 
-function exact(word: string, text: string): Match | null {
+function matchSubstring(word: string, text: string): Match | null {
   let best: Match | null = null;
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
-    const [begins, ends] = [!isInWord(text.charAt(at - 1)), !isInWord(text.charAt(at + word.length))];
+    const [begins, ends] = [!isWordCharacter(text.charAt(at - 1)), !isWordCharacter(text.charAt(at + word.length))];
     const score = !begins ? scores.inside : ends ? scores.whole : scores.start;
     if ((begins || word.length >= 3) && score > (best?.score ?? 0))
       best = { score, at: Array.from(word, (_letter, index) => at + index) };
@@ -38,7 +40,7 @@ function exact(word: string, text: string): Match | null {
   return best;
 }
 
-function abbreviated(word: string, text: string): Match | null {
+function matchAbbreviation(word: string, text: string): Match | null {
   const parts = [...text.matchAll(/\S+/g)];
   for (const { 0: part, index } of parts) {
     const at: number[] = [];

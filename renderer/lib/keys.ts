@@ -1,9 +1,10 @@
 /**
- * All keyboard shortcuts, by where they work. Handlers ask {@link keyOf}, and the list of `?`, menus and the palette
- * show {@link keyLabel}.
+ * All keyboard shortcuts, by the scope in which they work. Event handlers call {@link findShortcut}; the list that `?`
+ * opens, the menus and the palette show {@link formatShortcut}.
  *
- * A chord is `Ctrl+` (also Cmd), `Cmd+`, `Alt+` and `Shift+`, then the `key` of a KeyboardEvent, or its `code` where
- * the place on the keyboard counts. The ones after `also` work too, but are not listed.
+ * A chord is the modifiers `Ctrl+` (which also matches Cmd), `Cmd+`, `Alt+` and `Shift+`, then the `key` of a
+ * KeyboardEvent, or its `code` where the position on the keyboard matters. The chords in `also` work too, but are not
+ * shown.
  */
 export const keyTable = {
   page: {
@@ -65,54 +66,59 @@ export const keyTable = {
 interface Binding {
   readonly chords: readonly string[];
   readonly also?: readonly string[];
-  /** In place of a long list of chords. */
+  /** A label to show instead of a long list of chords. */
   readonly label?: string;
 }
 
+/** A part of the window that has its own shortcuts. */
 export type KeyScope = keyof typeof keyTable;
+/** The name of a shortcut in a scope. */
 export type KeyName<S extends KeyScope> = keyof (typeof keyTable)[S] & string;
-type Pressed = Pick<KeyboardEvent, 'key' | 'code' | 'ctrlKey' | 'metaKey' | 'altKey' | 'shiftKey'>;
+type KeyPress = Pick<KeyboardEvent, 'key' | 'code' | 'ctrlKey' | 'metaKey' | 'altKey' | 'shiftKey'>;
 
-const bindingsOf = (scope: KeyScope): Readonly<Record<string, Binding>> => keyTable[scope];
+const getBindings = (scope: KeyScope): Readonly<Record<string, Binding>> => keyTable[scope];
 
-/** The shortcut of a scope that was pressed. Null if it is none. */
-export function keyOf<S extends KeyScope>(scope: S, event: Pressed): KeyName<S> | null {
-  for (const [name, { chords, also = [] }] of Object.entries(bindingsOf(scope)))
+/** Returns the name of the scope's shortcut that a key event matches, or null if there is none. */
+export function keyOf<S extends KeyScope>(scope: S, event: KeyPress): KeyName<S> | null {
+  for (const [name, { chords, also = [] }] of Object.entries(getBindings(scope)))
     if ([...chords, ...also].some((chord) => isPressed(chord, event))) return name as KeyName<S>;
   return null;
 }
 
-/** E.g. `Ctrl+Shift+P`, `F6, Shift+F6`, `Shift+← → ↑ ↓`. */
+/** Formats a shortcut for display, e.g. `Ctrl+Shift+P`, `F6, Shift+F6`, `Shift+← → ↑ ↓`. */
 export function keyLabel<S extends KeyScope>(scope: S, name: KeyName<S>): string {
-  const { chords = [], label } = bindingsOf(scope)[name] ?? {};
+  const { chords = [], label } = getBindings(scope)[name] ?? {};
   if (label !== undefined) return label;
-  const parts = chords.map(partsOf);
+  const parts = chords.map(parseChord);
   if (parts.every(({ key }) => key.startsWith('Arrow') || key.length === 1))
-    return `${parts[0]?.held ?? ''}${parts.map(({ key }) => nameOf(key)).join(' ')}`;
-  return parts.map(({ held, key }) => `${held}${nameOf(key)}`).join(', ');
+    return `${parts[0]?.held ?? ''}${parts.map(({ key }) => getKeyDisplayName(key)).join(' ')}`;
+  return parts.map(({ held, key }) => `${held}${getKeyDisplayName(key)}`).join(', ');
 }
 
-/** Whether single keys belong to the element, and so are no shortcuts. */
+/**
+ * Whether the element handles plain keys itself (a field, dialog, menu or terminal), so that they must not act as
+ * shortcuts.
+ */
 export function takesKeys(target: EventTarget | null): boolean {
-  const own = 'input, textarea, select, [role="dialog"], [role="menu"], .xterm';
-  return target instanceof Element && target.closest(own) !== null;
+  const selector = 'input, textarea, select, [role="dialog"], [role="menu"], .xterm';
+  return target instanceof Element && target.closest(selector) !== null;
 }
 
-function isPressed(chord: string, event: Pressed): boolean {
-  const { held, key } = partsOf(chord);
+function isPressed(chord: string, event: KeyPress): boolean {
+  const { held, key } = parseChord(chord);
   if (event.code !== key && event.key.toLowerCase() !== key.toLowerCase()) return false;
-  // Which characters need Shift depends on the keyboard.
+  // Shift is ignored for a plain character, because the keyboard layout decides which characters need it.
   const isCharacter = held === '' && key.length === 1;
   const command = held.includes('Cmd') ? event.metaKey : (event.ctrlKey || event.metaKey) === held.includes('Ctrl');
   return command && event.altKey === held.includes('Alt') && (isCharacter || event.shiftKey === held.includes('Shift'));
 }
 
-function partsOf(chord: string): { readonly held: string; readonly key: string } {
+function parseChord(chord: string): { readonly held: string; readonly key: string } {
   const held = /^(?:(?:Ctrl|Cmd|Alt|Shift)\+)*/.exec(chord)?.[0] ?? '';
   return { held, key: chord.slice(held.length) };
 }
 
-const names: Readonly<Record<string, string>> = {
+const keyDisplayNames: Readonly<Record<string, string>> = {
   ArrowLeft: '←',
   ArrowRight: '→',
   ArrowUp: '↑',
@@ -121,4 +127,4 @@ const names: Readonly<Record<string, string>> = {
   Escape: 'Esc',
   ' ': 'Space',
 };
-const nameOf = (key: string): string => names[key] ?? key.replace(/^Key/, '');
+const getKeyDisplayName = (key: string): string => keyDisplayNames[key] ?? key.replace(/^Key/, '');

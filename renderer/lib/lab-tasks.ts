@@ -9,11 +9,14 @@ import { Remedies } from './remedies.ts';
 import type { Shell } from './shell.svelte.ts';
 import { words } from './words.ts';
 
-/** Actions on a whole lab, with their questions and the page that follows. */
+/**
+ * The operations on a whole lab that buttons and menus start, with their confirmation dialogs and the navigation that
+ * follows.
+ */
 export class LabTasks {
   constructor(private readonly shell: Shell) {}
 
-  /** Starts a deploy and goes to its steps. @throws LabError like `lab.deploy` */
+  /** Starts a deploy, and goes to the lab's page, which shows its steps. @throws LabError the errors of `lab.deploy` */
   async deploy(request: RequestInput): Promise<void> {
     const { lab, runId, warning } = await this.shell.callApproved('lab.deploy', request);
     if (warning !== undefined) this.shell.toasts.show({ mark: 'warn', title: warning });
@@ -37,28 +40,31 @@ export class LabTasks {
     await shell.attempt(shell.client.call('lab.act', { lab, action: 'start' }));
   }
 
-  /** Stops all nodes at once, after a question. */
+  /** Stops all nodes at once, after asking for confirmation. */
   async stop(lab: string): Promise<void> {
     if (!(await this.shell.questions.ask(stopQuestion(lab, this.shell.stores.lab(lab))))) return;
     await this.shell.attempt(this.shell.client.call('lab.act', { lab, action: 'stop' }));
   }
 
-  /** Asks first and lists all objects, then goes to the steps, which end with the receipt. */
+  /**
+   * Destroys a lab after a confirmation that lists all its objects, then goes to the run's page, which ends with the
+   * receipt.
+   */
   async destroy(lab: string): Promise<void> {
     const answer = await this.shell.questions.choose(await destroyQuestion(this.shell, lab));
     if (answer === 'no') return;
-    const asked = { lab, ...(answer === 'with-option' ? { keepSnapshots: true } : {}) };
-    const started = await this.shell.attempt(this.shell.client.call('lab.destroy', asked));
+    const request = { lab, ...(answer === 'with-option' ? { keepSnapshots: true } : {}) };
+    const started = await this.shell.attempt(this.shell.client.call('lab.destroy', request));
     if (started !== undefined) this.shell.router.go({ page: 'run', runId: started.runId });
   }
 }
 
 function stopQuestion(lab: string, summary: LabSummary | undefined): Question {
-  const up = (summary?.nodes ?? []).filter(({ state }) => state === 'running' || state === 'paused');
+  const activeNodes = (summary?.nodes ?? []).filter(({ state }) => state === 'running' || state === 'paused');
   return {
     title: words.ask.stopAll(lab),
     lead: words.ask.stopAllLead,
-    ...(up.length === 0 ? {} : { facts: [[words.ask.nodes, up.map(({ name }) => name).join(', ')]] }),
+    ...(activeNodes.length === 0 ? {} : { facts: [[words.ask.nodes, activeNodes.map(({ name }) => name).join(', ')]] }),
     keep: words.common.cancel,
     go: words.ask.stopAllGo(lab),
     danger: true,
@@ -69,27 +75,31 @@ async function destroyQuestion(shell: Shell, lab: string): Promise<Question> {
   const [view, terminals, snapshots] = await Promise.all([
     firstView(shell.client, lab),
     shell.client.call('terminal.list', { lab }).catch(() => []),
-    snapshotsText(shell.client, lab),
+    describeSnapshots(shell.client, lab),
   ]);
   const summary = shell.stores.lab(lab);
   const owner = summary === undefined ? null : foreignOwner(summary);
   const containers = containerNames(lab, view?.nodes ?? summary?.nodes ?? []);
   const networks = view?.networks.map((network) => network.name) ?? [];
-  const open = terminals.filter((terminal) => terminal.state !== 'closed').length;
-  const gone = [
+  const openTerminalCount = terminals.filter((terminal) => terminal.state !== 'closed').length;
+  const removedObjects = [
     ...(containers === '' ? [] : [[words.ask.containers, containers] as const]),
     ...(networks.length > 0 ? [[words.ask.networks, networks.join(', ')] as const] : []),
-    ...(open === 0 ? [] : [[words.ask.terminals, words.ask.openTerminals(open)] as const]),
+    ...(openTerminalCount === 0 ? [] : [[words.ask.terminals, words.ask.openTerminals(openTerminalCount)] as const]),
   ];
   return {
     title: words.ask.destroy(lab),
     lead: owner === null ? words.ask.destroyLead : words.ask.destroyOthers(owner),
-    facts: snapshots === null ? gone : [...gone, [words.ask.snapshots, snapshots]],
+    facts: snapshots === null ? removedObjects : [...removedObjects, [words.ask.snapshots, snapshots]],
     note: words.ask.imageKept,
     ...(snapshots === null
       ? {}
       : {
-          option: { title: words.ask.keepSnapshots(lab), facts: gone, note: words.ask.snapshotsKept(snapshots) },
+          option: {
+            title: words.ask.keepSnapshots(lab),
+            facts: removedObjects,
+            note: words.ask.snapshotsKept(snapshots),
+          },
         }),
     keep: words.common.cancel,
     go: words.ask.destroyGo(lab),
@@ -97,7 +107,10 @@ async function destroyQuestion(shell: Shell, lab: string): Promise<Question> {
   };
 }
 
-/** `microovn-1-node-1, -node-2, -node-3`, or `''`. Nodes that are gone have no container. */
+/**
+ * Formats the names of a lab's containers, e.g. `microovn-1-node-1, -node-2, -node-3`, or `''` if it has none. Nodes
+ * that are gone have no container.
+ */
 export function containerNames(lab: string, nodes: LabSummary['nodes']): string {
   return nodes
     .filter(({ state }) => state !== 'gone')
@@ -105,14 +118,14 @@ export function containerNames(lab: string, nodes: LabSummary['nodes']): string 
     .join(', ');
 }
 
-/** Milliseconds to wait for the list of snapshots. The engine needs time to measure large volumes. */
-const snapshotsTimeout = 3000;
+/** How long to wait for the list of snapshots. The engine needs time to measure large volumes. */
+const snapshotsTimeoutMs = 3000;
 
-/** The names and size of a lab's snapshots. Null if there are none. */
-async function snapshotsText(client: Client, lab: string): Promise<string | null> {
-  const late = new Promise<null>((resolve) => setTimeout(() => resolve(null), snapshotsTimeout));
-  const listed = client.call('snapshot.list', { lab }).catch(() => null);
-  const snapshots = await Promise.race([listed, late]);
+/** Formats the names and total size of a lab's snapshots. Returns null if there are none. */
+async function describeSnapshots(client: Client, lab: string): Promise<string | null> {
+  const timeout = new Promise<null>((resolve) => setTimeout(() => resolve(null), snapshotsTimeoutMs));
+  const listing = client.call('snapshot.list', { lab }).catch(() => null);
+  const snapshots = await Promise.race([listing, timeout]);
   // If the list is not known, there may be snapshots that would be removed.
   if (snapshots === null) return words.ask.snapshotsUnknown;
   if (snapshots.length === 0) return null;

@@ -1,28 +1,28 @@
 import { toWireError, type WireError } from '../../shared/errors.ts';
 
-/** Both are null until there is an answer. */
+/** The reactive result of the latest request. Both fields are null until it has finished. */
 export interface LatestAnswer<T> {
   readonly value: T | null;
   readonly error: WireError | null;
 }
 
 /**
- * Asks again whenever something that `ask` reads has changed, and drops the answers to earlier questions. Call it while
- * a component is set up.
- * @param ask returns null if there is nothing to ask
+ * Repeats a request whenever the reactive state that `request` reads has changed, and ignores the responses to earlier
+ * requests. Call it while a component initialises.
+ * @param request returns null if there is nothing to request
  */
-export function latestAnswer<T>(ask: () => Promise<T> | null): LatestAnswer<T> {
+export function latestAnswer<T>(request: () => Promise<T> | null): LatestAnswer<T> {
   let value = $state.raw<T | null>(null);
   let error = $state.raw<WireError | null>(null);
   $effect(() => {
-    let isWanted = true;
+    let isCurrent = true;
     value = null;
     error = null;
-    void ask()?.then(
-      (answer) => isWanted && (value = answer),
-      (thrown: unknown) => isWanted && (error = toWireError(thrown)),
+    void request()?.then(
+      (response) => isCurrent && (value = response),
+      (thrown: unknown) => isCurrent && (error = toWireError(thrown)),
     );
-    return () => (isWanted = false);
+    return () => (isCurrent = false);
   });
   return {
     get value() {

@@ -3,27 +3,29 @@ import { toWireError, type WireError } from '../../shared/errors.ts';
 import { getShell } from './shell.svelte.ts';
 
 /**
- * The failure of a control's work, which is shown beside it. Once the control is gone, a toast shows it. Create it
- * while a component is set up.
+ * Holds the error of an operation that a control started, so that the control can show it inline. If the control has
+ * been unmounted by then, a toast shows the error instead. Create it while a component initialises.
  */
 export class OwnFailure {
   error = $state.raw<WireError | null>(null);
-  #isShown = true;
+  #isMounted = true;
   readonly #shell = getShell();
 
   constructor() {
-    onDestroy(() => (this.#isShown = false));
+    onDestroy(() => (this.#isMounted = false));
   }
 
-  /** Resolves to whether the work has succeeded while the control is still shown. */
+  /**
+   * Waits for the operation, and records its error. Resolves to true if it succeeded and the control is still mounted.
+   */
   async attempt(work: Promise<unknown>): Promise<boolean> {
     this.error = null;
     try {
       await work;
-      return this.#isShown;
+      return this.#isMounted;
     } catch (thrown) {
       const error = toWireError(thrown);
-      if (!this.#isShown) this.#shell.fail(error);
+      if (!this.#isMounted) this.#shell.fail(error);
       else if (error.code !== 'cancelled') this.error = error;
       return false;
     }

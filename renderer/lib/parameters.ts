@@ -2,33 +2,41 @@ import { numberIn, readAmount, type Wanted } from '../../shared/amounts/read-amo
 import type { WireError } from '../../shared/errors.ts';
 import type { Parameter, Setting } from '../../shared/model/request.ts';
 
-/** The values of a form, as text, so that an error can be shown beside what was typed. */
+/**
+ * The values of a form for a recipe's or action's parameters. They are kept as typed, so that an error can be shown
+ * beside them.
+ */
 export type Values = Record<string, Setting>;
 
-/** Every parameter at its default. */
+/** Returns the form values with every parameter at its default. */
 export function defaultsOf(parameters: readonly Parameter[]): Values {
   return Object.fromEntries(parameters.map(({ key, default: value }) => [key, value]));
 }
 
-/** The values to send. Empty numbers are left out, so that their defaults are used. A text can be empty. */
-export function filledIn(values: Values, parameters: readonly Parameter[]): Record<string, Setting> {
-  const texts = new Set(parameters.filter(({ type, default: value }) => type === 'text' && value !== '').map(keyOf));
-  return Object.fromEntries(Object.entries(values).filter(([key, value]) => value !== '' || texts.has(key)));
-}
-
 /**
- * What stands after the field of an amount: its unit, or what the text is in that unit if it has its own, e.g.
- * `= 1024 MiB` for `1G`.
+ * Returns the form values to send. Empty fields are left out, so that their defaults apply, except for a text with a
+ * non-empty default, which the user may have cleared on purpose.
  */
-export function unitAfter(text: string, wanted: Wanted): string {
-  if (text.trim() === '' || !Number.isNaN(numberIn(text.trim()))) return wanted.unit;
-  const read = readAmount(text, wanted);
-  return 'value' in read ? `= ${read.value} ${wanted.unit}` : '';
+export function filledIn(values: Values, parameters: readonly Parameter[]): Record<string, Setting> {
+  const clearableKeys = new Set(
+    parameters.filter(({ type, default: value }) => type === 'text' && value !== '').map(getKey),
+  );
+  return Object.fromEntries(Object.entries(values).filter(([key, value]) => value !== '' || clearableKeys.has(key)));
 }
 
 /**
- * The key of the field that an error belongs to, without `settings.` and the line of a lab file. Null if it is none of
- * `keys`.
+ * Returns the suffix that is shown after a numeric field: its unit, or the converted value if the text has its own
+ * unit, e.g. `= 1024 MiB` for `1G`.
+ */
+export function unitAfter(text: string, amountSpec: Wanted): string {
+  if (text.trim() === '' || !Number.isNaN(numberIn(text.trim()))) return amountSpec.unit;
+  const read = readAmount(text, amountSpec);
+  return 'value' in read ? `= ${read.value} ${amountSpec.unit}` : '';
+}
+
+/**
+ * Returns the key of the form field that an error belongs to, ignoring the prefixes `settings.` and `line N:`. Returns
+ * null if it is not one of `keys`.
  */
 export function fieldAmong(error: WireError | null, keys: readonly string[]): string | null {
   if (error?.field === undefined) return null;
@@ -37,8 +45,8 @@ export function fieldAmong(error: WireError | null, keys: readonly string[]): st
 }
 
 /**
- * Replaces the keys in an error message with the titles in the form: "Election timer must be …" for
- * "`settings.electionTimer` must be …".
+ * Replaces the keys in an error message with the titles of the form's fields, e.g. "`settings.electionTimer` must be …"
+ * becomes "Election timer must be …".
  */
 export function inTitles(text: string, titles: readonly (readonly [key: string, title: string])[]): string {
   return titles.reduce(
@@ -47,9 +55,9 @@ export function inTitles(text: string, titles: readonly (readonly [key: string, 
   );
 }
 
-/** Keys with their titles, for {@link inTitles}. */
+/** Pairs the key of each parameter with its title, for {@link replaceKeysWithTitles}. */
 export function titlesOf(parameters: readonly Parameter[]): readonly (readonly [string, string])[] {
   return parameters.map(({ key, title }) => [key, title] as const);
 }
 
-const keyOf = ({ key }: Parameter): string => key;
+const getKey = ({ key }: Parameter): string => key;

@@ -2,18 +2,18 @@ import { words } from './words.ts';
 
 /** A file or a folder that the user chose or dropped, or one inside such a folder. */
 export interface Picked {
-  /** With `/`. It begins with the name of what was chosen. */
+  /** The path, separated by `/`. It begins with the name of the file or folder that was chosen. */
   readonly path: string;
-  /** Null for a folder. Its content is only read when it is used. */
+  /** The file, or null for a folder. Its content is only read when it is used. */
   readonly file: File | null;
 }
 
-/** Listing takes about a second for this many. */
-const mostFiles = 10_000;
+/** The most entries that a drop may have. Listing this many takes about a second. */
+const maxFiles = 10_000;
 
 /**
- * Shows the system's dialog for files, or for one folder. Empty if the user cancels it. Only works right after a click
- * or key.
+ * Shows the system's dialog for choosing files, or one folder. Resolves to an empty list if the user cancels it. Only
+ * works right after a click or a key press.
  */
 export function pickFiles(what: 'files' | 'folder'): Promise<readonly Picked[]> {
   const input = document.createElement('input');
@@ -29,56 +29,57 @@ export function pickFiles(what: 'files' | 'folder'): Promise<readonly Picked[]> 
   });
 }
 
-/** Whether files are dragged, and not a text or a link. */
+/** Whether a drag carries files, rather than a text or a link. */
 export const hasFiles = ({ dataTransfer }: DragEvent): boolean => dataTransfer?.types.includes('Files') === true;
 
-/** Whether the first thing of a drop is a folder. Has to be called during the event. */
+/** Whether the first item of a drop is a folder. Has to be called during the drop event. */
 export const isFolderDrop = ({ items }: DataTransfer): boolean =>
   [...items].find(({ kind }) => kind === 'file')?.webkitGetAsEntry()?.isDirectory === true;
 
 /**
- * All files and folders of a drop, with their contents. Has to be called during the event.
- * @param isLeftOut by its name, whether something inside a folder is not listed
- * @throws Error if there are too many, or one cannot be read
+ * Lists all files and folders of a drop, recursively. Has to be called during the drop event.
+ * @param isLeftOut decides by its name whether an entry inside a folder is skipped
+ * @throws Error if there are too many entries, or one cannot be read
  */
 export async function droppedFiles(
   { items }: DataTransfer,
   isLeftOut: (name: string) => boolean = () => false,
 ): Promise<Picked[]> {
-  const tops = [...items].flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? []);
-  const all: Picked[] = [];
+  const roots = [...items].flatMap((item) => item.webkitGetAsEntry() ?? item.getAsFile() ?? []);
+  const picked: Picked[] = [];
   const add = async (entry: FileSystemEntry, path: string): Promise<void> => {
-    if (all.length >= mostFiles) throw new Error(words.files.tooMany(mostFiles));
+    if (picked.length >= maxFiles) throw new Error(words.files.tooMany(maxFiles));
     if (entry.isFile) {
       const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
-      return void all.push({ path, file });
+      return void picked.push({ path, file });
     }
-    all.push({ path, file: null });
-    for (const inner of await entriesOf(entry as FileSystemDirectoryEntry))
+    picked.push({ path, file: null });
+    for (const inner of await readFolderEntries(entry as FileSystemDirectoryEntry))
       if (!isLeftOut(inner.name)) await add(inner, `${path}/${inner.name}`);
   };
-  for (const top of tops) {
-    if (top instanceof File) all.push({ path: top.name, file: top });
+  for (const top of roots) {
+    if (top instanceof File) picked.push({ path: top.name, file: top });
     else await add(top, top.name);
   }
-  return all;
+  return picked;
 }
 
-/** A reader returns about a hundred at a time, and none at the end. */
-async function entriesOf(folder: FileSystemDirectoryEntry): Promise<readonly FileSystemEntry[]> {
+/** Reads all entries of a folder. The reader returns about a hundred per call, and none at the end. */
+async function readFolderEntries(folder: FileSystemDirectoryEntry): Promise<readonly FileSystemEntry[]> {
   const reader = folder.createReader();
-  const all: FileSystemEntry[] = [];
+  const entries: FileSystemEntry[] = [];
   for (;;) {
     const next = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
-    if (next.length === 0) return all;
-    all.push(...next);
+    if (next.length === 0) return entries;
+    entries.push(...next);
   }
 }
 
-/** The names of what was chosen, without the contents of folders. */
+/** Lists the names of the top-level files and folders that were chosen. */
 export const namesOf = (picked: readonly Picked[]): string[] => [
   ...new Set(picked.map(({ path }) => path.replace(/\/.*/s, ''))),
 ];
 
+/** Returns the total size of the chosen files in bytes. */
 export const bytesOf = (picked: readonly Picked[]): number =>
   picked.reduce((sum, { file }) => sum + (file?.size ?? 0), 0);

@@ -1,6 +1,6 @@
 /**
- * Splits a sentence at its backticks: `Start \`docker\`` is a piece of text and a piece of code. A single backtick
- * stays as it is.
+ * Splits a sentence into plain text and the code spans between backticks. If the number of backticks is odd, the whole
+ * sentence is plain text.
  */
 export function pieces(text: string): readonly { readonly text: string; readonly code: boolean }[] {
   const parts = text.split('`');

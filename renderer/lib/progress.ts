@@ -1,8 +1,8 @@
 import type { RunView } from '../../shared/model/run.ts';
 
 /**
- * The current step of a run, counted from 1, and the number of steps. A proof counts its nodes, since it does not know
- * its steps in advance.
+ * Returns the progress of a run: `at` is the current step, counted from 1, and `all` the number of steps. A proof
+ * counts its nodes instead, since it does not know its steps in advance.
  */
 export function progressOf(run: RunView): { readonly at: number; readonly all: number } {
   if (run.proof !== undefined) {
@@ -10,8 +10,8 @@ export function progressOf(run: RunView): { readonly at: number; readonly all: n
     return { at: Math.max(1, trials.length, nodes.indexOf(current ?? '') + 1), all: nodes.length };
   }
   const all = run.steps.length;
-  const now = run.steps.findIndex((step) => step.state === 'running' || step.state === 'failed');
-  if (now >= 0) return { at: now + 1, all };
+  const currentIndex = run.steps.findIndex((step) => step.state === 'running' || step.state === 'failed');
+  if (currentIndex >= 0) return { at: currentIndex + 1, all };
   const done = run.steps.filter((step) => step.state !== 'todo').length;
   return { at: Math.max(1, Math.min(all, done)), all };
 }

@@ -1,33 +1,36 @@
-/** Rows with a kind of object and their names, e.g. `['Containers', 'a-node-1, a-node-2']`. */
+/** Rows that each have a kind of object and the names of such objects, e.g. `['Containers', 'a-node-1, a-node-2']`. */
 type Facts = readonly (readonly [kind: string, names: string])[];
 
-/** A question that the user has to confirm before something is removed or broken. */
+/** The content of a confirmation dialog, which is shown before something is removed or broken. */
 export interface Question {
-  /** With the name, e.g. `Destroy microovn-1?`. */
+  /** The question, including the name of its subject, e.g. `Destroy microovn-1?`. */
   readonly title: string;
   readonly lead?: string;
   /** All objects that are affected. */
   readonly facts?: Facts;
-  /** A sentence below them, e.g. what is kept. */
+  /** A sentence below the affected objects, e.g. about what is kept. */
   readonly note?: string;
   /** A checkbox, e.g. `Keep the snapshots`, and what is shown while it is checked. */
   readonly option?: { readonly title: string; readonly facts: Facts; readonly note: string };
-  /** Title of the safe button, which has the focus. */
+  /** The title of the cancel button, which has the focus. */
   readonly keep: string;
-  /** Title of the other button, which repeats verb and name, e.g. `Destroy microovn-1`. */
+  /** The title of the confirm button, which repeats the verb and the name, e.g. `Destroy microovn-1`. */
   readonly go: string;
   readonly danger?: boolean;
   /**
-   * `go` does harm that can be avoided, so it stands apart. The primary button is the safe way with the title
-   * `instead`, or else `keep`.
+   * Set if confirming does avoidable harm, so that the confirm button is set apart. The primary button is then the safe
+   * alternative with the title `instead`, or the cancel button if that is null.
    */
   readonly risky?: { readonly instead: string | null };
 }
 
-/** `with-option`: confirmed with the checkbox checked. `instead`: the safe way of a risky question. */
+/**
+ * The user's response to a confirmation. `with-option`: confirmed with the checkbox checked. `instead`: chose the safe
+ * alternative of a risky question.
+ */
 export type Answer = 'no' | 'yes' | 'with-option' | 'instead';
 
-/** Shows one question at a time. */
+/** The state of the confirmation dialog, which shows one question at a time. */
 export class Questions {
   #asked = $state.raw<Question | null>(null);
   #answer: (answer: Answer) => void = () => undefined;
@@ -36,12 +39,17 @@ export class Questions {
     return this.#asked;
   }
 
-  /** True if the user confirmed. False after the safe button or Esc, or if another question replaced this one. */
+  /**
+   * Shows a question. Resolves to true if the user confirmed, and to false after the cancel button or Esc, or if
+   * another question replaced this one.
+   */
   async ask(question: Question): Promise<boolean> {
     return (await this.choose(question)) !== 'no';
   }
 
-  /** The same for a question with an option or a safe way. */
+  /**
+   * Shows a question, and resolves to the exact response. Use it for a question with an option or a safe alternative.
+   */
   choose(question: Question): Promise<Answer> {
     this.#answer('no');
     this.#asked = question;

@@ -1,13 +1,16 @@
 import type { RecipeSource } from '../../shared/model/recipe-folder.ts';
 
-/** A recipe to look at. */
+/** A request to show a recipe folder's files and privileges to the user. */
 export interface AskedReview {
   readonly source: RecipeSource;
-  /** `add` it to the list, `approve` it for something that the user has started, or only `show` it. */
+  /**
+   * Why the recipe is shown: to `add` it to the list, to `approve` it for an operation that the user has started, or
+   * only to `show` it.
+   */
   readonly purpose: 'add' | 'approve' | 'show';
 }
 
-/** Shows one review of a recipe at a time. */
+/** The state of the dialog in which the user reviews a recipe folder. It shows one review at a time. */
 export class RecipeDialogs {
   #asked = $state.raw<AskedReview | null>(null);
   #answer: (isApproved: boolean) => void = () => undefined;
@@ -16,14 +19,17 @@ export class RecipeDialogs {
     return this.#asked;
   }
 
-  /** True if the user has approved it. False after Cancel, or if another review has replaced this one. */
+  /**
+   * Opens the dialog. Resolves to true if the user approves the recipe, and to false after Cancel, or if another review
+   * has replaced this one.
+   */
   review(asked: AskedReview): Promise<boolean> {
     this.#answer(false);
     this.#asked = asked;
     return new Promise((resolve) => (this.#answer = resolve));
   }
 
-  /** Does nothing if another review is shown by now. */
+  /** Closes the dialog with the user's decision. Does nothing if another review has replaced this one. */
   close(asked: AskedReview, isApproved: boolean): void {
     if (asked !== this.#asked) return;
     this.#asked = null;

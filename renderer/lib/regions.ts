@@ -3,10 +3,11 @@ export function nextRegion(document: Document, backwards: boolean): void {
   const regions = [...document.querySelectorAll<HTMLElement>('[data-region]')].filter(
     (region) => region.offsetParent !== null || region.getClientRects().length > 0,
   );
-  const here = regions.findLastIndex((region) => region.contains(document.activeElement));
+  const currentIndex = regions.findLastIndex((region) => region.contains(document.activeElement));
   const step = backwards ? -1 : 1;
-  const at = here < 0 ? (backwards ? regions.length - 1 : 0) : (here + step + regions.length) % regions.length;
-  const region = regions[at];
+  const nextIndex =
+    currentIndex < 0 ? (backwards ? regions.length - 1 : 0) : (currentIndex + step + regions.length) % regions.length;
+  const region = regions[nextIndex];
   if (region === undefined) return;
   if (!region.hasAttribute('tabindex')) region.tabIndex = -1;
   region.focus();

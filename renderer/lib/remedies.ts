@@ -4,9 +4,12 @@ import { checkComeback } from './comebacks.ts';
 import { resultsRoute, snapshotsId } from './route.svelte.ts';
 import type { Shell } from './shell.svelte.ts';
 
-type OnNodes = Extract<Remedy, { nodes: unknown }>;
+type NodeRemedy = Extract<Remedy, { nodes: unknown }>;
 
-/** Applies remedies from any screen. Those with a question or a terminal are passed on to the screen of their lab. */
+/**
+ * Applies a remedy (a suggested repair of a lab) from any screen. Remedies that need a dialog or a terminal are handed
+ * to the lab's own screen, which is opened for them.
+ */
 export class Remedies {
   constructor(private readonly shell: Shell) {}
 
@@ -15,37 +18,37 @@ export class Remedies {
     if (remedy.do === 'snapshots') return shell.router.go(resultsRoute(lab, snapshotsId));
     if (remedy.do === 'heal') return void (await shell.attempt(shell.client.call('links.heal', { lab })));
     if ('nodes' in remedy && remedy.do !== 'restart' && remedy.do !== 'kill') return this.#bringUp(lab, remedy);
-    const failed = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
-    if (failed !== undefined && !(await this.#endFailedRun(failed))) return;
+    const failedRun = shell.stores.runs?.find((run) => run.lab === lab && run.state === 'failed');
+    if (failedRun !== undefined && !(await this.#endFailedRun(failedRun))) return;
     if (remedy.do === 'finish') return this.#finish(lab, remedy.from);
-    const refusal = offers(failed?.error?.fix ?? '', lab, remedy) ? (failed?.error?.message ?? '') : '';
+    const refusal = offers(failedRun?.error?.fix ?? '', lab, remedy) ? (failedRun?.error?.message ?? '') : '';
     shell.remedyHandover.give({ lab, remedy, refusal });
     shell.router.go({ page: 'lab', lab });
   }
 
   /**
-   * Asks first if bringing these nodes back would make a second primary, and applies the safe way if the user chooses
-   * that.
-   * @param does the title of the button, if it is not that of the remedy
-   * @returns `no` if the caller must not go on
+   * Asks for confirmation if bringing these nodes back would create a second primary, and applies the safe alternative
+   * if the user chooses that.
+   * @param buttonTitle the title of the button, if it is not that of the remedy
+   * @returns `no` if the caller must not continue
    */
-  async check(lab: string, remedy: OnNodes, does?: string): Promise<'harmless' | 'agreed' | 'no'> {
-    const decision = await checkComeback(this.shell, lab, remedy, does);
+  async check(lab: string, remedy: NodeRemedy, buttonTitle?: string): Promise<'harmless' | 'agreed' | 'no'> {
+    const decision = await checkComeback(this.shell, lab, remedy, buttonTitle);
     if (decision.to === 'go') return decision.asked ? 'agreed' : 'harmless';
     if (decision.to === 'instead') await this.apply(lab, decision.remedy);
     return 'no';
   }
 
   async #finish(lab: string, from?: number): Promise<void> {
-    const asked = { lab, ...(from === undefined ? {} : { from }) };
-    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', asked));
+    const request = { lab, ...(from === undefined ? {} : { from }) };
+    const started = await this.shell.attempt(this.shell.callApproved('lab.finish', request));
     if (started === undefined) return;
     this.shell.follow(lab, started.runId);
     this.shell.router.go({ page: 'lab', lab });
   }
 
-  /** All nodes at once. */
-  async #bringUp(lab: string, remedy: OnNodes): Promise<void> {
+  /** Starts, resumes or reconnects all nodes of a remedy at once. */
+  async #bringUp(lab: string, remedy: NodeRemedy): Promise<void> {
     const { shell } = this;
     if ((await this.check(lab, remedy)) === 'no') return;
     const act = (node: string) => shell.attempt(shell.client.call('node.act', { lab, node, action: remedy.do }));
@@ -53,8 +56,9 @@ export class Remedies {
   }
 
   /**
-   * A failed run holds its lab until the user decides. Choosing a remedy keeps what the run has done.
-   * @returns whether the lab is free of it
+   * Releases the lab from a failed run, which locks it until the user chooses to keep or undo it. Choosing a remedy
+   * keeps what the run has done.
+   * @returns whether the lab was released
    */
   async #endFailedRun({ id, lab }: RunView): Promise<boolean> {
     const { shell } = this;

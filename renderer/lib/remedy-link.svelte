@@ -4,21 +4,22 @@
   import { getShell } from './shell.svelte.ts';
   import { Remedies } from './remedies.ts';
 
+  /** An inline button inside a sentence that applies a remedy to a lab. */
   interface Props {
     lab: string;
     remedy: Remedy;
-    /** It only names a button that is elsewhere. */
+    /** Whether to show only the remedy's name in bold, because its button is elsewhere. */
     isName?: boolean;
   }
   let { lab, remedy, isName = false }: Props = $props();
 
   const shell = getShell();
   const recipe = $derived(shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
-  // The list of labs can arrive after the view of one.
+  // The list of labs can arrive after a lab's view. Until then, the actions of all recipes are searched.
   const actions = $derived(recipe?.actions ?? shell.stores.recipes?.flatMap((one) => one.actions) ?? []);
 </script>
 
-<!-- A button in a sentence, where the command line shows a command. -->
+<!-- The command line shows a command at this point of a sentence; the app shows a button. -->
 {#if isName}<b>{remedyTitle(remedy, actions).replace(/…$/, '')}</b>{:else}<button
     type="button"
     data-remedy={remedy.do}

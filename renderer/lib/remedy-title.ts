@@ -4,12 +4,13 @@ import type { ActionInfo } from '../../shared/model/recipe.ts';
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 import { listed } from '../../shared/text/sentences.ts';
 
-/** Whether the user is asked before a remedy is applied to nodes. */
-const asksFirst = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
+/** Whether the user has to confirm a remedy before it is applied to nodes. */
+const needsConfirmation = (remedy: Extract<Remedy, { nodes: unknown }>): boolean =>
   remedy.caution !== undefined || remedy.do === 'restart' || remedy.do === 'kill';
 
 /**
- * Whether an action runs without its dialog: it brings back an old primary, and is refused if that would erase writes.
+ * Whether an action runs without opening its dialog. That is so if it brings back an old primary and has a `force`
+ * setting, without which it refuses to erase writes.
  */
 export const runsAtOnce = (
   { action, backAs, settings }: Extract<Remedy, { do: 'action' }>,
@@ -19,7 +20,11 @@ export const runsAtOnce = (
   settings === undefined &&
   actions.some(({ id, parameters }) => id === action && parameters.some(({ key }) => key === 'force'));
 
-/** The title of a remedy's button, e.g. `Start node-1`, `Promote node-2…`. @param actions of the lab's recipe */
+/**
+ * Returns the title of a remedy's button, e.g. `Start node-1` or `Promote node-2…`. An ellipsis means that a dialog
+ * follows.
+ * @param actions the actions of the lab's recipe
+ */
 export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): string {
   switch (remedy.do) {
     case 'action': {
@@ -45,8 +50,8 @@ export function remedyTitle(remedy: Remedy, actions: readonly ActionInfo[]): str
       return 'Snapshots…';
     default: {
       const { nodes } = remedy;
-      const which = nodes.length > 2 ? `${nodes.length} nodes` : listed(nodes);
-      return `${nodeVerbs[remedy.do]} ${which}${asksFirst(remedy) ? '…' : ''}`;
+      const nodesText = nodes.length > 2 ? `${nodes.length} nodes` : listed(nodes);
+      return `${nodeVerbs[remedy.do]} ${nodesText}${needsConfirmation(remedy) ? '…' : ''}`;
     }
   }
 }

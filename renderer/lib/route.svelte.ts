@@ -5,7 +5,10 @@ import type { LabRequest } from '../../shared/model/request.ts';
  */
 export type Route =
   | { readonly page: 'home' }
-  /** With `view`, Results take the place of the cluster. `result` is the id of the one that is shown. */
+  /**
+   * With `view`, the Results view replaces the cluster on the lab's page. `result` is the id of the result that is
+   * shown.
+   */
   | { readonly page: 'lab'; readonly lab: string; readonly view?: 'results'; readonly result?: string }
   /** The results of all labs. */
   | { readonly page: 'results'; readonly result?: string }
@@ -13,46 +16,50 @@ export type Route =
   /** A `quorate://` link that asks for a deploy. The page shows the form, and the user decides. */
   | { readonly page: 'link'; readonly asked: Partial<LabRequest> & { readonly recipe: string } };
 
+/** A route that can show results. */
 export type ResultsRoute = Extract<Route, { page: 'lab' | 'results' }>;
 
-/** In the place of the id of a result: only the snapshots are listed. */
+/** A special result id, with which Results lists only the snapshots. */
 export const snapshotsId = 'snapshots';
 
-/** Results inside the screen of a lab, or without a lab on a page of their own. */
+/** Builds the route to Results: inside a lab's page, or as a page of its own if `lab` is null. */
 export function resultsRoute(lab: string | null, result?: string): ResultsRoute {
   const shown = result === undefined ? {} : { result };
   return lab === null ? { page: 'results', ...shown } : { page: 'lab', lab, view: 'results', ...shown };
 }
 
-/** Reads the hash of an address. Unknown ones lead to Home. */
+/** Parses the fragment of a URL into a route. An unknown fragment leads to the home page. */
 export function readRoute(hash: string): Route {
   if (hash.startsWith('#/link?')) return readLink(new URLSearchParams(hash.slice('#/link?'.length)));
   const results = /^#(?:\/lab\/([^/]+))?\/results(?:\/([^/]+))?$/.exec(hash);
   if (results !== null) return readResults(results[1], results[2]);
-  const [, page, rest] = /^#\/(lab|run)\/([^/]+)$/.exec(hash) ?? [];
-  if (page === undefined || rest === undefined) return { page: 'home' };
-  const value = decoded(rest);
+  const [, page, encodedId] = /^#\/(lab|run)\/([^/]+)$/.exec(hash) ?? [];
+  if (page === undefined || encodedId === undefined) return { page: 'home' };
+  const value = tryDecode(encodedId);
   if (value === null) return { page: 'home' };
   return page === 'lab' ? { page, lab: value } : { page: 'run', runId: value };
 }
 
 function readResults(...parts: readonly (string | undefined)[]): Route {
-  const [lab, result] = parts.map((part) => (part === undefined ? undefined : decoded(part)));
+  const [lab, result] = parts.map((part) => (part === undefined ? undefined : tryDecode(part)));
   return lab === null || result === null ? { page: 'home' } : resultsRoute(lab ?? null, result);
 }
 
-function readLink(asked: URLSearchParams): Route {
-  const recipe = asked.get('recipe');
+function readLink(params: URLSearchParams): Route {
+  const recipe = params.get('recipe');
   if (recipe === null) return { page: 'home' };
-  const name = asked.get('name');
-  const nodes = Number(/^\d+$/.exec(asked.get('nodes') ?? '')?.[0]);
+  const name = params.get('name');
+  const nodes = Number(/^\d+$/.exec(params.get('nodes') ?? '')?.[0]);
   return {
     page: 'link',
     asked: { recipe, ...(name === null ? {} : { name }), ...(Number.isInteger(nodes) && nodes > 0 ? { nodes } : {}) },
   };
 }
 
-/** The inverse of {@link readRoute}. Links are left out because nobody goes back to them. */
+/**
+ * Formats a route as a URL fragment, the inverse of {@link parseRoute}. Link routes are excluded, because the app never
+ * navigates to them.
+ */
 export function routeHash(route: Exclude<Route, { page: 'link' }>): string {
   if (route.page === 'home') return '#/';
   if (route.page === 'run') return `#/run/${encodeURIComponent(route.runId)}`;
@@ -61,7 +68,7 @@ export function routeHash(route: Exclude<Route, { page: 'link' }>): string {
   return `#/${parts.map(encodeURIComponent).join('/')}`;
 }
 
-function decoded(text: string): string | null {
+function tryDecode(text: string): string | null {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -69,7 +76,7 @@ function decoded(text: string): string | null {
   }
 }
 
-/** The current route. Follows the back and forward buttons of the browser. */
+/** Holds the current route, and keeps it in sync with the URL, including the browser's back and forward buttons. */
 export class Router {
   #route = $state.raw<Route>({ page: 'home' });
 

@@ -2,11 +2,15 @@ import type { FilePart } from '../../shared/model/capture.ts';
 import { fromBase64 } from './base64.ts';
 import { saveText } from './save-text.ts';
 
-/** Fetches a pcap file part by part, and saves it. @param name without an extension @throws what `partAt` throws */
-export async function savePcap(name: string, partAt: (from: number) => Promise<FilePart>): Promise<void> {
+/**
+ * Fetches a pcap file from the backend part by part, and saves it as a download.
+ * @param name the file name without an extension
+ * @throws the errors of `fetchPart`
+ */
+export async function savePcap(name: string, fetchPart: (from: number) => Promise<FilePart>): Promise<void> {
   const parts: Uint8Array<ArrayBuffer>[] = [];
   for (let from: number | null = 0; from !== null;) {
-    const part: FilePart = await partAt(from);
+    const part: FilePart = await fetchPart(from);
     parts.push(fromBase64(part.base64));
     from = part.next;
   }

@@ -22,7 +22,10 @@ export interface FollowedRun {
   readonly kind: RunKind | null;
 }
 
-/** What all screens share: the client, the values from the backend, and everything that a page has only one of. */
+/**
+ * The application context that all screens share: the backend connection, the latest values from the backend, the
+ * router, and the page's singletons such as toasts, dialogs and the command palette.
+ */
 export class Shell {
   readonly stores: Stores;
   readonly toasts = new Toasts();
@@ -35,44 +38,45 @@ export class Shell {
   /** Whether the dialog that starts a challenge is open. */
   asksForChallenge = $state(false);
 
-  /** Runs that this page started, by lab. The backend lists them a moment later. */
+  /** The runs that this page started, by lab. They cover the moment until the backend lists them. */
   readonly #followed = new SvelteMap<string, FollowedRun>();
 
   constructor(
     readonly client: Connection,
     readonly router: Router,
     readonly theme: Theme,
-    /** Null in a browser. */
+    /** The desktop app's bridge, or null in a browser. */
     readonly desktop: Pick<Bridge, 'pathOf'> | null = null,
   ) {
     this.stores = new Stores(client);
   }
 
-  /** Whether there is an engine. Reactive. */
+  /** Whether the backend is connected and its engine is ready. Reactive. */
   get canDeploy(): boolean {
     return this.client.state === 'open' && this.stores.engine?.state === 'ready';
   }
 
   /** Remembers the run that changes a lab, so that its screen shows the steps immediately. */
   follow(lab: string, id: string, kind: RunKind | null = null): void {
-    // Not a dependency, because an effect that calls this must not run again after `leave`.
-    const known = untrack(() => this.#followed.get(lab));
-    if (known?.id !== id || known.kind !== kind) this.#followed.set(lab, { id, kind });
+    // The read is untracked, because an effect that calls this method must not run again after `dismissRun`.
+    const previous = untrack(() => this.#followed.get(lab));
+    if (previous?.id !== id || previous.kind !== kind) this.#followed.set(lab, { id, kind });
   }
 
-  /** The run to show for a lab. Null if there is none, or after {@link leave}. Reactive. */
+  /** Returns the run to show for a lab. Null if there is none, or after {@link dismissRun}. Reactive. */
   runOf(lab: string): FollowedRun | null {
     const listed = this.stores.runs?.find((run) => run.lab === lab);
     return listed === undefined ? (this.#followed.get(lab) ?? null) : { id: listed.id, kind: listed.kind };
   }
 
-  /** Shows the lab again instead of its run, after the user has seen the end of the run. */
+  /** Shows the lab again instead of its run, after the user has seen the run finish. */
   leave(lab: string): void {
     this.#followed.delete(lab);
   }
 
   /**
-   * For calls that create nodes. If their recipe is not approved, it is shown to the user, and the call is made again.
+   * Makes a backend call that creates nodes. If their recipe is not approved, shows it to the user for approval, and
+   * retries the call.
    * @throws LabError 'cancelled' if the user does not approve it
    */
   async callApproved<N extends CallName>(name: N, input: CallInput<N>): Promise<CallOutput<N>> {
@@ -88,8 +92,8 @@ export class Shell {
   }
 
   /**
-   * Waits for the work of a button, and shows a failure as a toast. Failures that are shown elsewhere have to be caught
-   * before.
+   * Waits for the operation of a button. On failure, shows the error as a toast and resolves to undefined. An error
+   * that is to be shown elsewhere has to be caught first.
    */
   async attempt<T>(work: Promise<T>): Promise<T | undefined> {
     try {
@@ -106,5 +110,5 @@ export class Shell {
   }
 }
 
-/** `app.svelte` sets it, and all components below can use `getShell()`. */
+/** The Svelte context for the shell. `app.svelte` sets it, and all components below can call `getShell()`. */
 export const [getShell, setShell] = createContext<Shell>();

@@ -1,5 +1,5 @@
-/** The dialog that takes a snapshot with a name. Menus and the palette can open it. */
+/** The state of the dialog that takes a named snapshot. Menus and the command palette can open it. */
 export class SnapshotDialogs {
-  /** Null while it is closed. */
+  /** The lab for which the dialog is open, or null while it is closed. */
   lab = $state<string | null>(null);
 }

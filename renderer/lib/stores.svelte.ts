@@ -9,7 +9,10 @@ import type { Result } from '../../shared/model/result.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import type { WalkthroughCard } from '../../shared/walkthrough/walkthrough.ts';
 
-/** The newest values from the backend. Null until the first one arrives. */
+/**
+ * Reactive copies of the backend's topics that all screens need: the engine, labs, runs, results, recipes and
+ * walkthroughs. Most are null until their first value arrives.
+ */
 export class Stores {
   #engine = $state.raw<EngineHealth | null>(null);
   #labs = $state.raw<readonly LabSummary[] | null>(null);
@@ -37,21 +40,21 @@ export class Stores {
     client.subscribe('results', {}, (value) => (this.#results = value));
     client.subscribe('walkthroughs', {}, (value) => (this.#walkthroughs = value));
     client.subscribe('damaged', {}, (files) => {
-      const before = this.#damaged ?? files;
+      const knownFiles = this.#damaged ?? files;
       this.#damaged = files;
-      for (const file of files) if (!before.some(({ path }) => path === file.path)) this.#onDamaged(file);
+      for (const file of files) if (!knownFiles.some(({ path }) => path === file.path)) this.#onDamaged(file);
     });
     void this.loadRecipes();
   }
 
-  /** Files of the state folder that were damaged, and are kept aside. */
+  /** The files of the state folder that were found damaged, and have been moved aside. */
   get damaged(): readonly DamagedFile[] {
     return this.#damaged ?? [];
   }
 
-  /** Sets what happens when a file is found damaged while the page is open. */
-  onDamaged(tell: (file: DamagedFile) => void): void {
-    this.#onDamaged = tell;
+  /** Sets the callback for a file that is found damaged while the page is open. */
+  onDamaged(callback: (file: DamagedFile) => void): void {
+    this.#onDamaged = callback;
   }
 
   get engine(): EngineHealth | null {
@@ -67,17 +70,20 @@ export class Stores {
     return this.#runs;
   }
 
-  /** Of all labs, newest first. */
+  /** The results of all labs, newest first. */
   get results(): readonly Result[] | null {
     return this.#results;
   }
 
-  /** Walkthroughs, with the user's progress. Empty until the backend responds. */
+  /** The walkthroughs, with the user's progress. Empty until the backend responds. */
   get walkthroughs(): readonly WalkthroughCard[] {
     return this.#walkthroughs;
   }
 
-  /** The run that is taking a snapshot of a lab. It has paused the nodes, and resuming one would spoil the snapshot. */
+  /**
+   * Finds the run that is taking a snapshot of a lab. That run has paused the nodes, and resuming one would corrupt the
+   * snapshot.
+   */
   savingOf(lab: string): RunView | undefined {
     return this.#runs?.find((run) => run.lab === lab && run.kind === 'take-snapshot' && run.state === 'running');
   }

@@ -1,33 +1,37 @@
-/** Milliseconds before the next attempt, e.g. while the networks of a lab are created one after the other. */
-const pauses = [0, 50, 100, 200, 400, 800, 1600, 3200];
+/**
+ * The delay before each retry. They add up to several seconds, to outlast the creation of a lab's networks one after
+ * the other.
+ */
+const retryDelaysMs = [0, 50, 100, 200, 400, 800, 1600, 3200];
 
 /**
- * Loads each style sheet again that failed to load. Browsers cancel requests if a network of this machine is added or
- * removed (Chromium 156: `ERR_NETWORK_CHANGED`), which happens when a lab starts. Modules only run after all style
- * sheets have loaded or failed (HTML, "The end" of parsing). Resolves when all are loaded, or after the last attempt.
+ * Reloads each style sheet that failed to load. Browsers cancel requests if a network of this machine is added or
+ * removed (Chromium 156: `ERR_NETWORK_CHANGED`), which happens when a lab starts. The first attempt has finished by
+ * now, because modules only run after all style sheets have loaded or failed (HTML standard, "The end" of parsing).
+ * Resolves when all are loaded, or after the last attempt.
  */
 export async function loadStyles(document: Document): Promise<void> {
   const links = [...document.querySelectorAll<HTMLLinkElement>('link[rel="stylesheet"]')];
-  await Promise.all(links.map(load));
+  await Promise.all(links.map(reloadIfFailed));
 }
 
-async function load(link: HTMLLinkElement): Promise<void> {
-  let last = link;
+async function reloadIfFailed(link: HTMLLinkElement): Promise<void> {
+  let currentLink = link;
   let isLoaded = hasLoaded(link);
-  for (const pause of pauses) {
+  for (const delayMs of retryDelaysMs) {
     if (isLoaded) return;
-    await new Promise((resolve) => setTimeout(resolve, pause));
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
     const copy = link.cloneNode() as HTMLLinkElement;
     isLoaded = await new Promise<boolean>((resolve) => {
       copy.addEventListener('load', () => resolve(true));
       copy.addEventListener('error', () => resolve(false));
-      last.replaceWith(copy);
+      currentLink.replaceWith(copy);
     });
-    last = copy;
+    currentLink = copy;
   }
 }
 
-/** In Chromium, a style sheet that failed to load also has a `sheet`, but reading its rules throws. */
+/** Whether a style sheet has loaded. In Chromium, one that failed also has a `sheet`, but reading its rules throws. */
 function hasLoaded({ sheet }: HTMLLinkElement): boolean {
   try {
     return sheet !== null && sheet.cssRules.length > 0;
@@ -36,7 +40,7 @@ function hasLoaded({ sheet }: HTMLLinkElement): boolean {
   }
 }
 
-/** Resolves when the bundled fonts are decoded, since a terminal measures its letters only once. */
+/** Loads the bundled fonts. The app waits for this, because a terminal measures its character size only once. */
 export async function loadFonts({ fonts }: Document): Promise<void> {
   await Promise.allSettled([...fonts].map((font) => font.load()));
 }

@@ -4,7 +4,8 @@ export type ThemeChoice = (typeof themeChoices)[number];
 const storageKey = 'quorate.theme';
 
 /**
- * Light or dark, like the system or as the user chose. Stores the choice, and sets `data-theme` on the root element.
+ * The colour theme: light, dark, or following the system. Stores the user's choice, and sets `data-theme` on the root
+ * element.
  */
 export class Theme {
   #choice = $state.raw<ThemeChoice>('system');

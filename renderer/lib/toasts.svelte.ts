@@ -1,6 +1,9 @@
 import type { MarkKind } from '../parts/kinds.ts';
 
-/** Reports something that happened elsewhere. The same fact must also be shown in another place. */
+/**
+ * A brief notification about something that happened elsewhere. It disappears, so the same fact must also be shown in
+ * another place.
+ */
 export interface Toast {
   readonly mark: MarkKind;
   readonly title: string;
@@ -8,11 +11,12 @@ export interface Toast {
   readonly action?: { readonly title: string; run(): void };
 }
 
+/** A toast on the screen, with the id by which it is closed. */
 export interface ShownToast extends Toast {
   readonly id: number;
 }
 
-/** Shows at most two toasts. `toasts.svelte` closes them after 6 s, except failures. */
+/** The toasts on the screen, at most the two newest. `toasts.svelte` closes them after 6 s, except failures. */
 export class Toasts {
   #shown = $state.raw<readonly ShownToast[]>([]);
   #lastId = 0;
@@ -21,7 +25,7 @@ export class Toasts {
     return this.#shown;
   }
 
-  /** @returns its id */
+  /** Shows a toast. @returns its id */
   show(toast: Toast): number {
     this.#lastId += 1;
     this.#shown = [...this.#shown, { ...toast, id: this.#lastId }].slice(-2);

@@ -1,20 +1,20 @@
 import type { WalkthroughDraft } from '../../shared/walkthrough/walkthrough.ts';
 
 /**
- * `file`: shows what a walkthrough that is not part of Quorate can run, or its mistakes, before it starts. `draft`: the
- * end of a recording.
+ * A dialog about walkthroughs. `file`: before a walkthrough that is not part of Quorate starts, shows what it can run,
+ * or its validation errors. `draft`: shows the draft at the end of a recording.
  */
 export type WalkthroughDialog =
   | {
       readonly of: 'file';
-      /** As in calls: an absolute path. */
+      /** The walkthrough's name as backend calls take it, which for a file is its absolute path. */
       readonly name: string;
-      /** A lab to use; otherwise its own. */
+      /** An existing lab to use. By default the walkthrough deploys its own. */
       readonly lab?: string;
     }
   | { readonly of: 'draft'; readonly lab: string; readonly draft: WalkthroughDraft };
 
-/** The open dialog about walkthroughs. */
+/** Holds the walkthrough dialog that is open, if any. */
 export class WalkthroughDialogs {
   #shown = $state.raw<WalkthroughDialog | null>(null);
 

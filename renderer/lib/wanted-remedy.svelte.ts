@@ -1,26 +1,29 @@
 import type { Remedy } from '../../shared/verdict/remedy.ts';
 
-/** A remedy that the screen of its lab has to ask about. */
+/** A remedy that the user chose on some screen, and that the lab's own screen has to confirm and apply. */
 export interface WantedRemedy {
   readonly lab: string;
   readonly remedy: Remedy;
-  /** The message of the failed run that has offered it, e.g. how much would be lost. Empty if none has. */
+  /**
+   * The error message of the failed run that suggested the remedy, e.g. how much data would be lost. Empty if no run
+   * did.
+   */
   readonly refusal: string;
 }
 
-/** Passes a remedy on to the screen of its lab. */
+/** Holds a remedy while the app navigates to the screen of its lab, which then takes it. */
 export class RemedyHandover {
-  #wanted = $state.raw<WantedRemedy | null>(null);
+  #pending = $state.raw<WantedRemedy | null>(null);
 
-  give(wanted: WantedRemedy): void {
-    this.#wanted = wanted;
+  give(pending: WantedRemedy): void {
+    this.#pending = pending;
   }
 
-  /** The remedy that the screen of this lab has to apply, once. Reactive. */
+  /** Returns and clears the pending remedy if it is for this lab, otherwise returns null. Reactive. */
   take(lab: string): WantedRemedy | null {
-    const wanted = this.#wanted;
-    if (wanted?.lab !== lab) return null;
-    this.#wanted = null;
-    return wanted;
+    const pending = this.#pending;
+    if (pending?.lab !== lab) return null;
+    this.#pending = null;
+    return pending;
   }
 }

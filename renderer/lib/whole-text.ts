@@ -1,29 +1,32 @@
-/** Gives every text that ends in an ellipsis its whole text as a tooltip, for as long as the pointer is on it. */
+/**
+ * Installs pointer listeners that show the full text of any element that is truncated with an ellipsis as a tooltip,
+ * for as long as the pointer is on it.
+ */
 export function showWholeTexts(page: Document): void {
   let restore: (() => void) | undefined;
   page.addEventListener('pointerout', () => restore?.());
   page.addEventListener('pointerover', ({ target }) => {
     restore?.();
     if (!(target instanceof HTMLElement)) return;
-    let cut: HTMLElement | null = target;
-    while (cut !== null && !isCut(cut)) cut = cut.parentElement;
-    if (cut === null) return;
-    const whole = cut.innerText.trim();
-    const other = target.closest('[title]')?.getAttribute('title') ?? '';
-    if (other.includes(whole)) return;
-    const own = target.getAttribute('title');
-    const shown = `${whole}\n${other}`.trim();
-    target.title = shown;
+    let truncated: HTMLElement | null = target;
+    while (truncated !== null && !isTruncated(truncated)) truncated = truncated.parentElement;
+    if (truncated === null) return;
+    const fullText = truncated.innerText.trim();
+    const existingTooltip = target.closest('[title]')?.getAttribute('title') ?? '';
+    if (existingTooltip.includes(fullText)) return;
+    const originalTitle = target.getAttribute('title');
+    const tooltip = `${fullText}\n${existingTooltip}`.trim();
+    target.title = tooltip;
     restore = () => {
       restore = undefined;
-      if (target.title !== shown) return;
-      if (own === null) target.removeAttribute('title');
-      else target.title = own;
+      if (target.title !== tooltip) return;
+      if (originalTitle === null) target.removeAttribute('title');
+      else target.title = originalTitle;
     };
   });
 }
 
-function isCut(element: HTMLElement): boolean {
+function isTruncated(element: HTMLElement): boolean {
   const { textOverflow, webkitLineClamp } = getComputedStyle(element);
   return (
     (textOverflow === 'ellipsis' && element.scrollWidth > element.clientWidth) ||

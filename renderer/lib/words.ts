@@ -11,8 +11,8 @@ import { snapshotWords } from './words/snapshots.ts';
 import { walkthroughWords } from './words/walkthrough.ts';
 
 /**
- * All texts of the page, except those that the products print. Sentences with a value are functions. For another
- * language, add a second object of this type.
+ * All texts of the user interface, except those that the products print. A sentence that contains a value is a
+ * function. For another language, add a second object of this type.
  */
 export const words = {
   product: 'Quorate',

@@ -4,14 +4,15 @@
   import type { LucideIcon } from '@lucide/svelte';
   import Icon from './icon.svelte';
 
+  /** The app's standard button, with an optional icon. */
   interface Props extends Omit<HTMLButtonAttributes, 'children'> {
-    /** `primary`: at most one on a page. `danger`: removes something. `quiet`: no border. */
+    /** The style. `primary`: at most one on a page. `danger`: removes something. `quiet`: no border. */
     kind?: 'plain' | 'primary' | 'danger' | 'danger-primary' | 'quiet';
     small?: boolean;
     icon?: LucideIcon;
-    /** Accessible name and tooltip of a button that is only an icon. */
+    /** The accessible name and tooltip of a button that has only an icon. */
     name?: string;
-    /** True while its action is running, so that it cannot be pressed twice. */
+    /** True while the button's action is running, so that it cannot be pressed twice. */
     busy?: boolean;
     element?: HTMLButtonElement | null;
     children?: Snippet;

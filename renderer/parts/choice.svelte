@@ -1,16 +1,17 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** A radio button with a title and an explanatory note. */
   interface Props {
-    /** The same for all choices of which only one can be chosen. */
+    /** The name of the radio group. Only one choice of a group can be selected. */
     group: string;
     title: string;
-    /** What it means, or why it cannot be chosen. */
+    /** What the choice means, or why it cannot be selected. */
     note?: string;
     checked: boolean;
     disabled?: boolean;
     onChoose: () => void;
-    /** Controls that belong to this choice. Only shown while it is chosen. */
+    /** Controls that belong to this choice. They are only shown while it is selected. */
     children?: Snippet;
   }
   let { group, title, note = '', checked, disabled = false, onChoose, children }: Props = $props();

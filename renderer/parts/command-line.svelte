@@ -1,6 +1,7 @@
 <script lang="ts">
   import CopyButton from './copy-button.svelte';
 
+  /** A shell command on one line, with a prompt and a copy button. */
   interface Props {
     /** A command as a user would type it. */
     command: string;

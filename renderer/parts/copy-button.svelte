@@ -4,9 +4,10 @@
   import { words } from '../lib/words.ts';
   import Button from './button.svelte';
 
+  /** A button that copies a text to the clipboard, and then shows a check mark. */
   interface Props {
     text: string;
-    /** Says what is copied. Shown on the button if `labelled`. */
+    /** The button's name, which says what is copied. It is shown as its label if `labelled` is set. */
     name?: string;
     labelled?: boolean;
     small?: boolean;
@@ -19,11 +20,17 @@
     await navigator.clipboard.writeText(text);
     copied = true;
   }
-  const back = () => (copied = false);
+  const resetCopied = () => (copied = false);
 </script>
 
 {#if labelled}
-  <Button {small} icon={copied ? Check : Copy} onclick={() => void copy()} onblur={back} onpointerleave={back}>
+  <Button
+    {small}
+    icon={copied ? Check : Copy}
+    onclick={() => void copy()}
+    onblur={resetCopied}
+    onpointerleave={resetCopied}
+  >
     {copied ? words.common.copied : name}
   </Button>
 {:else}
@@ -33,8 +40,8 @@
     icon={copied ? Check : Copy}
     name={copied ? words.common.copied : name}
     onclick={() => void copy()}
-    onblur={back}
-    onpointerleave={back}
+    onblur={resetCopied}
+    onpointerleave={resetCopied}
   />
 {/if}
 <span class="unseen" role="status">{copied ? words.common.copied : ''}</span>

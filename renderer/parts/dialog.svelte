@@ -3,35 +3,36 @@
   import { Dialog } from 'bits-ui';
   import RichText from './rich-text.svelte';
 
+  /** A modal dialog with a title, a scrolling body and a row of buttons. */
   interface Props {
     open: boolean;
     title: string;
     /** One sentence under the title. */
     lead?: string;
-    /** Pixels. */
+    /** The width in pixels. */
     width?: number;
     /** Called after Esc, or a click outside of the dialog. */
     onClose?: () => void;
-    /** The element that gets the focus. Default: the first field or button. */
+    /** Returns the element that gets the focus. The default is the first field or button. */
     focus?: () => HTMLElement | null;
     children: Snippet;
-    /** Buttons at the right, with the safe one first. */
+    /** The buttons at the bottom right, with the safe one first. */
     actions?: Snippet;
   }
   let { open = $bindable(), title, lead, width = 480, onClose, focus, children, actions }: Props = $props();
 
   function autoFocus(event: Event): void {
-    const wanted = focus?.();
-    if (!wanted) return;
+    const target = focus?.();
+    if (!target) return;
     event.preventDefault();
-    wanted.focus();
+    target.focus();
   }
 </script>
 
 <Dialog.Root
   bind:open
-  onOpenChange={(now) => {
-    if (!now) onClose?.();
+  onOpenChange={(isOpen) => {
+    if (!isOpen) onClose?.();
   }}
 >
   <Dialog.Portal>
@@ -58,7 +59,7 @@
     inset: 0;
     margin: auto;
     height: fit-content;
-    /* The same as its veil, so that a question covers the dialog that asked it. */
+    /* The same z-index as the backdrop, so that a confirmation covers the dialog that opened it. */
     z-index: 40;
     max-width: calc(100vw - 32px);
     max-height: calc(100vh - 48px);
@@ -84,7 +85,10 @@
     padding: 4px 24px;
     overflow: auto;
     min-height: 0;
-    /* Shows a line if there is more to scroll to. At both ends, a part that scrolls covers it. */
+    /*
+     * Shows a line at an edge if there is more to scroll to. At either end, a background that scrolls with the content
+     * covers the line.
+     */
     background:
       linear-gradient(var(--surface) 0 0) top / 100% 2px no-repeat local,
       linear-gradient(var(--surface) 0 0) bottom / 100% 2px no-repeat local,

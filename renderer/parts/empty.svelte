@@ -1,9 +1,10 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** The placeholder that is shown instead of an empty list. */
   interface Props {
     title: string;
-    /** Why it is empty, and the next step. */
+    /** Why the list is empty, and what to do next. */
     text: string;
     /** A drawing to the left of the text. */
     picture?: Snippet;

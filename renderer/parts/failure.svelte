@@ -9,7 +9,7 @@
   let { error }: Props = $props();
 </script>
 
-<!-- An error beside the control that caused it. -->
+<!-- An inline error message, shown beside the control that caused it. -->
 <p class="t12" role="alert">
   <Mark kind="danger" size={14} />
   <span><RichText advice text={[error.message, error.fix ?? ''].join(' ').trim()} /></span>

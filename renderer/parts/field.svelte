@@ -5,6 +5,7 @@
   import RichText from './rich-text.svelte';
   import WholeWords from './whole-words.svelte';
 
+  /** A form field: a label, a control, and below it the help text or a validation error with its fix. */
   interface Props {
     title: string;
     help?: string;
@@ -12,9 +13,9 @@
     error?: string | undefined;
     /** How to correct the value. */
     fix?: string | undefined;
-    /** The value that `fix` names. */
+    /** The corrected value that `fix` suggests. */
     suggestion?: string | undefined;
-    /** Enters that value. With both, the fix is a button. */
+    /** Enters the suggested value. If this and `suggestion` are both set, the fix is shown as a button. */
     onUse?: (value: string) => void;
     /** Puts the title above a control that needs the full width. */
     wide?: boolean | undefined;
@@ -23,11 +24,11 @@
   }
   let { title, help, error, fix, suggestion, onUse, wide = false, control }: Props = $props();
   const id = $props.id();
-  const offered = $derived(onUse === undefined ? null : (suggestion ?? null));
+  const usableSuggestion = $derived(onUse === undefined ? null : (suggestion ?? null));
 
-  function use(value: string): void {
+  function applySuggestion(value: string): void {
     onUse?.(value);
-    // The button disappears with the error.
+    // Move the focus to the control, because the button disappears with the error.
     document.getElementById(id)?.focus();
   }
 </script>
@@ -39,8 +40,12 @@
     <p id="{id}-words" class="t12" class:error={error !== undefined} aria-live="polite">
       {#if error !== undefined}
         <Mark kind="danger" size={14} />
-        <span><RichText advice text={fix === undefined || offered !== null ? error : `${error} ${fix}`} /></span>
-        {#if offered !== null}<Button small onclick={() => use(offered)}><RichText text={fix ?? ''} /></Button>{/if}
+        <span>
+          <RichText advice text={fix === undefined || usableSuggestion !== null ? error : `${error} ${fix}`} />
+        </span>
+        {#if usableSuggestion !== null}<Button small onclick={() => applySuggestion(usableSuggestion)}>
+            <RichText text={fix ?? ''} />
+          </Button>{/if}
       {:else if help}<span><RichText text={help} /></span>{/if}
     </p>
   </div>
@@ -80,7 +85,7 @@
   }
   p.error {
     color: var(--danger);
-    /* Mistakes in a long text have a line each. */
+    /* Each error in a multi-line text gets a line of its own. */
     white-space: pre-line;
   }
   .control :global(input:not([type='checkbox'])),

@@ -3,16 +3,20 @@
   import type { Snippet } from 'svelte';
   import Icon from './icon.svelte';
 
+  /** A collapsible section with a title and a count. It is hidden if the count is 0. */
   interface Props {
     title: string;
-    /** How many things it has. */
+    /** The number of items in the section. */
     count: number;
     open?: boolean;
     children: Snippet;
   }
   let { title, count, open = false, children }: Props = $props();
 
-  /** Apart from `isOpen`, so that the user's choice holds until this changes. */
+  /**
+   * A separate derived value, so that the user's toggling of `isOpen` is only overridden when the value of `open`
+   * really changes.
+   */
   const beginsOpen = $derived(open);
   let isOpen = $derived(beginsOpen);
 </script>

@@ -6,11 +6,14 @@
   import type { GlyphKind } from './kinds.ts';
   import { words } from '../lib/words.ts';
 
+  /**
+   * The icon for the role or state of a replica, such as leader, voter or stopped. The shapes are in `sprite.svelte`.
+   */
   interface Props {
     kind: GlyphKind;
-    /** Pixels; 22 in cards, 16 in lists, 14 in legends. */
+    /** The size in pixels: 22 in cards, 16 in lists, 14 in legends. */
     size?: number;
-    /** Accessible name, e.g. `OVN NB on node-2: follower, term 3`. Left out if there is a word beside it. */
+    /** The accessible name, e.g. `OVN NB on node-2: follower, term 3`. Omit it if there is a label beside the glyph. */
     name?: string;
     /** Whether this replica disagrees with the others. */
     disagrees?: boolean;

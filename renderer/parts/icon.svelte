@@ -1,10 +1,11 @@
 <script lang="ts">
   import type { LucideIcon } from '@lucide/svelte';
 
+  /** A decorative icon with the app's stroke width. */
   interface Props {
-    /** An icon of lucide, imported by its own path: `import Copy from '@lucide/svelte/icons/copy'`. */
+    /** A Lucide icon, imported by its own path: `import Copy from '@lucide/svelte/icons/copy'`. */
     icon: LucideIcon;
-    /** Pixels. */
+    /** The size in pixels. */
     size?: number;
   }
   let { icon: Drawing, size = 16 }: Props = $props();

@@ -1,28 +1,31 @@
 import type { LucideIcon } from '@lucide/svelte';
 import type { ReplicaKind } from '../../shared/model/database.ts';
 
-/** All role glyphs, one for each state of a replica. */
+/** The kinds of role glyph (`glyph.svelte`), one for each state of a replica. */
 export type GlyphKind = ReplicaKind;
 
-/** Verdict and step marks: check, triangle, octagon, arc, dot, square. */
+/**
+ * The kinds of status mark (`mark.svelte`) for verdicts and steps. In order, they are drawn as a check, a triangle, an
+ * octagon, an arc, a dot and a square.
+ */
 export type MarkKind = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
 
 /** An item of a menu. `separator` draws a line above it. */
 export interface MenuItem {
   readonly id: string;
-  /** Ends with "…" if a question follows. */
+  /** The title. It ends with "…" if a dialog follows. */
   readonly title: string;
-  /** Second line: what happens, or why it is not possible. */
+  /** A second line that says what happens, or why the item is disabled. */
   readonly note?: string;
-  /** The commands it runs, as a user would type them. */
+  /** The commands that the item runs, as a user would type them. */
   readonly lines?: readonly string[];
   readonly icon?: LucideIcon;
-  /** Keyboard shortcut, e.g. `B`. */
+  /** The keyboard shortcut, e.g. `B`. */
   readonly keys?: string;
   readonly danger?: boolean;
   readonly disabled?: boolean;
   readonly separator?: boolean;
-  /** Set for a switch: whether it is on. The menu stays open. */
+  /** Set for an item that is a toggle: whether it is on. Toggling it leaves the menu open. */
   readonly checked?: boolean;
   run(): void;
 }
@@ -36,6 +39,7 @@ export interface SubMenu {
   readonly items: readonly MenuEntry[];
 }
 
+/** An entry of a menu: an item or a submenu. */
 export type MenuEntry = MenuItem | SubMenu;
 
 /** The text above the items of a menu. */

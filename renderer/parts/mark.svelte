@@ -4,11 +4,12 @@
 
 <script lang="ts">
   import type { MarkKind } from './kinds.ts';
+  /** The status icon of a verdict or a step, e.g. a check or a spinner. The shapes are in `sprite.svelte`. */
   interface Props {
     kind: MarkKind;
-    /** Pixels. */
+    /** The size in pixels. */
     size?: number;
-    /** Accessible name. Left out if there is a word beside it. */
+    /** The accessible name. Omit it if there is a label beside the mark. */
     name?: string;
   }
   let { kind, size = 16, name }: Props = $props();

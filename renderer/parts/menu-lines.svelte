@@ -5,17 +5,18 @@
   import type { MenuEntry } from './kinds.ts';
   import Unbroken from './unbroken.svelte';
 
+  /** The entries of a dropdown menu: items, toggles and nested submenus. */
   interface Props {
     items: readonly MenuEntry[];
   }
   let { items }: Props = $props();
 
   /** If one item has an icon, all leave room for one, so that their titles line up. */
-  const hasIcons = (of: readonly MenuEntry[]): boolean => of.some((item) => 'icon' in item);
+  const hasIcons = (entries: readonly MenuEntry[]): boolean => entries.some((item) => 'icon' in item);
 </script>
 
-{#snippet lines(of: readonly MenuEntry[])}
-  {#each of as item (item.id)}
+{#snippet lines(entries: readonly MenuEntry[])}
+  {#each entries as item (item.id)}
     {#if item.separator}<DropdownMenu.Separator class="menu-line" />{/if}
     {#if 'items' in item}
       <DropdownMenu.Sub>
@@ -46,7 +47,7 @@
         textValue={item.title}
         onSelect={() => item.run()}
       >
-        {#if hasIcons(of)}
+        {#if hasIcons(entries)}
           <span class="at">
             {#if item.icon}<Icon icon={item.icon} />{/if}
           </span>

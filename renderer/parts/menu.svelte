@@ -9,20 +9,21 @@
   import { isLetter } from '../lib/letter.ts';
   import MenuLines from './menu-lines.svelte';
 
+  /** A button that opens a dropdown menu. */
   interface Props {
     items: readonly MenuEntry[];
-    /** Accessible name and tooltip of the button, e.g. `More about microovn-1`. */
+    /** The accessible name and tooltip of the button, e.g. `More about microovn-1`. */
     name: string;
-    /** Content of the button. */
+    /** The content of the button. */
     trigger: Snippet;
-    /** Class of the button: `quiet icon`, `plain`. */
+    /** The style of the button: `quiet` for an icon without a border, or `plain`. */
     kind?: 'quiet' | 'plain';
     align?: 'start' | 'end';
     open?: boolean;
     head?: MenuHead | undefined;
     /**
-     * A letter closes the menu instead of selecting an item. For menus that open with a single key, because the user
-     * may be typing a text.
+     * Whether typing a character closes the menu instead of selecting an item. Use it for menus that open with a single
+     * key, which the user may have hit while typing a text.
      */
     closesOnLetter?: boolean;
   }

@@ -1,17 +1,18 @@
 <script lang="ts">
+  /** A quorum meter: one bar per voter, filled if it responds, and a line that marks the majority. */
   interface Props {
-    /** Number of voters. */
+    /** The number of voters. */
     voters: number;
-    /** Voters that respond now. */
+    /** The number of voters that are responding. */
     answering: number;
-    /** Votes needed for a majority. There is a line after this many bars. */
+    /** The number of votes in a majority. The line is drawn after this many bars. */
     needed: number;
     /** Whether one of the responding voters is the leader. */
     led: boolean;
-    /** `large` 12 x 28 in the strip, `small` 8 x 14 in lists. */
+    /** The size of a bar: `large` is 12 x 28 pixels, for the strip above a lab; `small` is 8 x 14, for lists. */
     size?: 'large' | 'small';
     tone?: 'plain' | 'warn' | 'danger' | 'dimmed';
-    /** Accessible name. Left out if the numbers are beside it. */
+    /** The accessible name. Omit it if the numbers are shown beside the meter. */
     name?: string;
   }
   let { voters, answering, needed, led, size = 'large', tone = 'plain', name }: Props = $props();

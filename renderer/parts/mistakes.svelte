@@ -10,7 +10,7 @@
   let { problems, kind = 'danger' }: Props = $props();
 </script>
 
-<!-- The mistakes of files, each with its line and remedy. -->
+<!-- A list of validation errors or warnings in files, each with its position and its fix. -->
 <ol>
   {#each problems as { file, line, column, message, fix = '' }, at (at)}
     {@const [sentence = '', ...lines] = fix.split('\n')}

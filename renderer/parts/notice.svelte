@@ -3,13 +3,17 @@
   import Mark from './mark.svelte';
   import RichText from './rich-text.svelte';
 
+  /** A box that reports an error or a warning, with optional details and buttons. */
   interface Props {
     kind: 'danger' | 'warn';
-    /** The problem. */
+    /** The problem, in one sentence. */
     title: string;
     /** What was tried, and what was not harmed. */
     text?: string;
-    /** Interrupts screen readers. For the failure of something that the user just asked for. */
+    /**
+     * Whether screen readers announce the notice at once. Use it for the failure of something that the user has just
+     * requested.
+     */
     urgent?: boolean;
     /** Commands and lists below the text. */
     children?: Snippet;

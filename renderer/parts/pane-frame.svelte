@@ -3,24 +3,24 @@
   import Mark from './mark.svelte';
 
   interface Props {
-    /** Accessible name. */
+    /** The accessible name of the pane. */
     name: string;
-    /** Its `data-region`. */
+    /** The pane's `data-region`, by which F6 moves the focus to it. */
     region: string;
-    /** The small line above the title. */
+    /** The small line above the title, e.g. the current step. */
     place: string;
     title: string;
-    /** What is being done now. */
+    /** The operation in progress, shown with a spinner above the footer, or null. */
     work: string | null;
-    /** The part that scrolls. */
+    /** Bound to the element that scrolls. */
     body?: HTMLElement | null;
-    /** Beside `place`. */
+    /** Buttons beside `place`. */
     tools?: Snippet;
-    /** Below the title. */
+    /** A progress indicator below the title. */
     progress?: Snippet;
-    /** Beside `work`. */
+    /** Buttons beside `work`. */
     workTools?: Snippet;
-    /** Above the footer, while nothing is being done. */
+    /** An error above the footer. It is only shown while `work` is null. */
     failure: Snippet | null;
     footer: Snippet;
     children: Snippet;
@@ -41,7 +41,7 @@
   }: Props = $props();
 </script>
 
-<!-- The pane to the left of a lab, for a walkthrough or a challenge. -->
+<!-- The layout of the pane to the left of a lab, for a walkthrough or a challenge. -->
 <section class="pane" aria-label={name} data-region={region} tabindex="-1">
   <header>
     <div class="row">

@@ -5,19 +5,20 @@
   import { words } from '../lib/words.ts';
   import Field from './field.svelte';
 
+  /** The form field for one parameter of a recipe or an action. Its control depends on the parameter's type. */
   interface Props {
     parameter: Parameter;
-    /** The typed text. */
+    /** The value as typed. */
     value: Setting | undefined;
     error?: string | undefined;
     fix?: string | undefined;
     suggestion?: string | undefined;
-    /** Container privileges that a checkbox turns on. */
+    /** The container privileges that checking a boolean parameter grants. */
     grants?: readonly string[];
     onValue: (value: Setting) => void;
   }
   let { parameter, value, error, fix, suggestion, grants = [], onValue }: Props = $props();
-  const canUse = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
+  const canApplySuggestion = $derived(parameter.type === 'integer' || (parameter.type === 'text' && !parameter.lines));
   const hasUnits = $derived(parameter.type === 'integer' && measureOf(parameter.unit) !== null);
 </script>
 
@@ -27,7 +28,7 @@
   {error}
   {fix}
   {suggestion}
-  {...canUse ? { onUse: onValue } : {}}
+  {...canApplySuggestion ? { onUse: onValue } : {}}
   wide={parameter.type === 'text' && parameter.lines}
 >
   {#snippet control({ id, describedBy, invalid })}

@@ -4,15 +4,16 @@
   import RemedyLink from '../lib/remedy-link.svelte';
   import Unbroken from './unbroken.svelte';
 
+  /** Renders a sentence with inline code, and optionally turns suggested commands into buttons. */
   interface Props {
     /** A sentence. Text in backticks is shown as code. */
     text: string;
     /**
-     * The text is Quorate's own advice, so its commands of Quorate become buttons. Not for text that quotes a file or a
-     * command.
+     * Whether the text is Quorate's own advice, in which case the `quorate` commands in it become buttons. Never set it
+     * for text that quotes a file or a command's output.
      */
     advice?: boolean;
-    /** Commands that have a button nearby. They are named, but get no second one. */
+    /** The commands that already have a button nearby. They are shown by name, without a second button. */
     offered?: readonly string[];
   }
   let { text, advice = false, offered = [] }: Props = $props();

@@ -2,11 +2,11 @@
   import Button from './button.svelte';
 
   interface Props {
-    /** Title of the button that does harm. */
+    /** The title of the button that does the harmful action. */
     go: string;
-    /** Title of the button that cancels. */
+    /** The title of the button that cancels. */
     keep: string;
-    /** Title of the safe way. Null if there is none. */
+    /** The title of the safe alternative, or null if there is none. */
     instead: string | null;
     busy?: boolean;
     cancel?: HTMLButtonElement | null;
@@ -15,7 +15,10 @@
   let { go, keep, instead, busy = false, cancel = $bindable(null), onAnswer }: Props = $props();
 </script>
 
-<!-- The buttons of a dialog whose own action does harm: that one stands apart, and is never the primary one. -->
+<!--
+  The buttons of a dialog whose action is harmful. The button for that action is set apart, and is never the primary
+  one.
+-->
 <span><Button kind="danger" {busy} onclick={() => onAnswer('yes')}>{go}</Button></span>
 <Button bind:element={cancel} kind={instead === null ? 'primary' : 'plain'} onclick={() => onAnswer('no')}>
   {keep}

@@ -1,11 +1,14 @@
 <script lang="ts">
-  /** The drawings of every role and verdict, once per page. Glyph and Mark refer to them by id. */
+  /**
+   * The SVG sprite with the shapes of all role glyphs and status marks, included once per page. `glyph.svelte` and
+   * `mark.svelte` refer to them by id.
+   */
 </script>
 
 <svg xmlns="http://www.w3.org/2000/svg" width="0" height="0" class="sprite" aria-hidden="true">
   <!--
-    Role glyphs, 16 x 16. Round: has a vote. Square: has none. Solid: leads. Hollow: follows. The mark inside says what
-    it does now.
+    Role glyphs, 16 x 16. A round one has a vote, and a square one has none. A solid one is the leader, and a hollow one
+    a follower. The symbol inside shows its current state.
   -->
   <symbol id="g-leader" viewBox="0 0 16 16">
     <path
@@ -169,7 +172,7 @@
   <symbol id="m-stopped" viewBox="0 0 16 16">
     <rect x="3" y="3" width="10" height="10" rx="1.5" fill="none" stroke="currentColor" stroke-width="1.5" />
   </symbol>
-  <!-- The mark: two of three arcs are solid, the tail is the line a quorum must pass -->
+  <!-- Quorate's logo: two of three arcs are solid, and the tail is the line that a quorum must pass. -->
   <symbol id="quorate" viewBox="0 0 24 24">
     <g fill="none" stroke="currentColor" stroke-width="3.5" stroke-linecap="butt">
       <path d="M12.9 3.05A9 9 0 0 1 20.25 15.5" /><path d="M11.1 3.05A9 9 0 0 0 3.75 15.5" /><path

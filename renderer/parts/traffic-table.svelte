@@ -4,16 +4,17 @@
   import { compareNames } from '../../shared/text/name-order.ts';
   import { trafficWords as words } from '../lib/words/traffic.ts';
 
+  /** The table of a packet capture that shows how much each node sent to each other node, by service. */
   interface Props {
-    /** Most bytes first. */
+    /** The conversations, sorted by bytes in descending order. */
     conversations: readonly Conversation[];
-    /** Among other text, and not in the drawer, where room is scarce. */
+    /** Whether the table is part of a page, rather than in the drawer, where space is scarce. */
     isOnPage?: boolean;
   }
   let { conversations, isOnPage = false }: Props = $props();
 
-  const most = $derived(conversations[0]?.bytes ?? 1);
-  /** By name, so that rows stay where they are while they grow. */
+  const maxBytes = $derived(conversations[0]?.bytes ?? 1);
+  /** The rows are sorted by name, so that they stay in place while their counts grow. */
   const rows = $derived(
     conversations.toSorted(
       (a, b) => compareNames(a.service, b.service) || compareNames(a.from, b.from) || compareNames(a.to, b.to),
@@ -43,7 +44,7 @@
           <td>{to}</td>
           <td class="figure">{packets.toLocaleString('en-US')}</td>
           <td class="figure">{byteSize(bytes)}</td>
-          <td class="share"><i style:width="{(100 * bytes) / most}%"></i></td>
+          <td class="share"><i style:width="{(100 * bytes) / maxBytes}%"></i></td>
         </tr>
       {/each}
     </tbody>

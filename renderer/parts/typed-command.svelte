@@ -9,7 +9,7 @@
   let { lines }: Props = $props();
 </script>
 
-<!-- A command that has to be read as a whole, so it wraps. -->
+<!-- A command with a copy button. It wraps instead of being truncated, because it has to be read in full. -->
 <div class="typed">
   <div class="grow">
     {#each lines as line, index (index)}<code><Unbroken text={line} /></code>{/each}

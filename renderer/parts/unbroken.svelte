@@ -1,4 +1,5 @@
 <script lang="ts">
+  /** Renders a text without line breaks inside names, options, durations and addresses. */
   interface Props {
     /** A sentence or a command. */
     text: string;
@@ -6,18 +7,18 @@
   let { text }: Props = $props();
 
   /**
-   * Words with a hyphen, times with their unit, and addresses at the odd places, and the text between them at the even
-   * ones.
+   * The text, split so that the odd indices hold what must not wrap (words with a hyphen, durations with their unit,
+   * and addresses), and the even ones the text in between.
    */
   const parts = $derived(text.split(/(?<!\S)(-?[\d.]+ m?s\b|[^\s-]*-\S+|\S*\d\.\d+:\d\S*)/));
-  /** A long word can wrap after an equals sign or a slash, e.g. an option with a path. */
-  const piecesOf = (word: string) => (word.length > 28 ? word.split(/(?<=[=/])/) : [word]);
+  /** Splits a long word after each equals sign or slash, where it may wrap, e.g. an option with a path. */
+  const splitLongWord = (word: string) => (word.length > 28 ? word.split(/(?<=[=/])/) : [word]);
 </script>
 
 <!--
-  Browsers wrap after a hyphen, which tears `node-2` and `--force` apart. A word that is longer than a line still wraps.
+  Browsers wrap after a hyphen, which would split `node-2` and `--force`. A word that is longer than a line still wraps.
 -->
-{#each parts as part, at (at)}{#if at % 2 === 1}{#each piecesOf(part) as piece, index (index)}<span>
+{#each parts as part, at (at)}{#if at % 2 === 1}{#each splitLongWord(part) as piece, index (index)}<span>
         {piece}
       </span>{/each}{:else}{part}{/if}{/each}
 

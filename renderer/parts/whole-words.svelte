@@ -6,7 +6,10 @@
   let { text }: Props = $props();
 </script>
 
-<!-- Long words wrap as a whole if possible, then after an underscore, then anywhere. -->
+<!--
+  Renders a text so that a long word moves to the next line whole if possible, otherwise breaks after an underscore, and
+  only then anywhere.
+-->
 {#each text.split(' ') as word, at (at)}{at > 0 ? ' ' : ''}<span>
     {#each word.split(/(?<=_)/) as part, place (place)}{#if place > 0}<wbr />{/if}{part}{/each}
   </span>{/each}

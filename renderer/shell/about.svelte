@@ -6,6 +6,7 @@
   import Dialog from '../parts/dialog.svelte';
   import { license, version } from '../../package.json';
 
+  /** The About dialog: Quorate's version and licence, the container engine, and third-party credits. */
   interface Props {
     onClose: () => void;
   }

@@ -5,6 +5,7 @@
   import Mark from '../parts/mark.svelte';
   import RichText from '../parts/rich-text.svelte';
 
+  /** The bar that appears while the backend is unreachable or refuses this page, with a button to reconnect. */
   const shell = getShell();
   const state = $derived(shell.client.state);
 </script>

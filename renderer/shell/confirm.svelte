@@ -7,21 +7,25 @@
   import RiskyButtons from '../parts/risky-buttons.svelte';
   import type { Question } from '../lib/questions.svelte.ts';
 
+  /** The confirmation dialog. It shows the question that `shell.questions` holds, and reports the user's response. */
   const shell = getShell();
-  const asked = $derived(shell.questions.asked);
-  let safe = $state<HTMLButtonElement | null>(null);
-  /** The question whose checkbox is checked, so that the next question begins unchecked. */
+  const question = $derived(shell.questions.asked);
+  let cancelButton = $state<HTMLButtonElement | null>(null);
+  /**
+   * The question for which the checkbox is checked. Storing the question instead of a flag makes the next one begin
+   * unchecked.
+   */
   let checkedFor = $state.raw<Question | null>(null);
-  const isChecked = $derived(checkedFor !== null && checkedFor === asked);
-  const facts = $derived(isChecked ? asked?.option?.facts : asked?.facts);
-  const note = $derived(isChecked ? asked?.option?.note : asked?.note);
+  const isChecked = $derived(checkedFor !== null && checkedFor === question);
+  const facts = $derived(isChecked ? question?.option?.facts : question?.facts);
+  const note = $derived(isChecked ? question?.option?.note : question?.note);
 
   /**
-   * If the user types a letter, the text was meant for a terminal, and the question has not been read. So it is
-   * cancelled.
+   * Cancels the dialog if the user types a character. The text was probably meant for a terminal, so the question has
+   * not been read.
    */
   function onkeydown(event: KeyboardEvent): void {
-    if (asked === null || event.defaultPrevented || !isLetter(event)) return;
+    if (question === null || event.defaultPrevented || !isLetter(event)) return;
     event.preventDefault();
     shell.questions.answer('no');
   }
@@ -29,14 +33,14 @@
 
 <svelte:window {onkeydown} />
 
-{#if asked !== null}
+{#if question !== null}
   <Dialog
     open
-    title={asked.title}
-    {...asked.risky === undefined ? {} : { width: 580 }}
-    {...asked.lead === undefined ? {} : { lead: asked.lead }}
+    title={question.title}
+    {...question.risky === undefined ? {} : { width: 580 }}
+    {...question.lead === undefined ? {} : { lead: question.lead }}
     onClose={() => shell.questions.answer('no')}
-    focus={() => safe}
+    focus={() => cancelButton}
   >
     {#if facts}
       <dl>
@@ -47,31 +51,31 @@
       </dl>
     {/if}
     {#if note}<p class="note sub">{note}</p>{/if}
-    {#if asked.option}
+    {#if question.option}
       <label>
         <input
           type="checkbox"
           checked={isChecked}
-          onchange={(event) => (checkedFor = event.currentTarget.checked ? asked : null)}
+          onchange={(event) => (checkedFor = event.currentTarget.checked ? question : null)}
         />
-        <span>{asked.option.title}</span>
+        <span>{question.option.title}</span>
       </label>
     {/if}
     {#snippet actions()}
-      {#if asked.risky === undefined}
-        <Button bind:element={safe} onclick={() => shell.questions.answer('no')}>{asked.keep}</Button>
+      {#if question.risky === undefined}
+        <Button bind:element={cancelButton} onclick={() => shell.questions.answer('no')}>{question.keep}</Button>
         <Button
-          kind={asked.danger ? 'danger-primary' : 'primary'}
+          kind={question.danger ? 'danger-primary' : 'primary'}
           onclick={() => shell.questions.answer(isChecked ? 'with-option' : 'yes')}
         >
-          {asked.go}
+          {question.go}
         </Button>
       {:else}
         <RiskyButtons
-          bind:cancel={safe}
-          go={asked.go}
-          keep={asked.keep}
-          instead={asked.risky.instead}
+          bind:cancel={cancelButton}
+          go={question.go}
+          keep={question.keep}
+          instead={question.risky.instead}
           onAnswer={(answer) => shell.questions.answer(answer)}
         />
       {/if}

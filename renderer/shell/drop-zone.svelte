@@ -10,19 +10,26 @@
   import { dropRecipe, isRecipeFile, openRecipeFile } from '../recipes/open-folder.ts';
   import { isWalkthrough, openWalkthrough } from '../walkthrough/open-file.ts';
 
+  /**
+   * Handles files and folders that are dropped anywhere on the window. Depending on what they are, it opens a
+   * walkthrough, reviews a recipe, loads data into the open lab, or imports a lab file.
+   */
   interface Props {
-    /** Takes a file that is no walkthrough, recipe or data of a lab. */
+    /** Called with a file that is not a walkthrough, a recipe or data for the open lab. */
     onLabFile: (file: File) => void;
   }
   let { onLabFile }: Props = $props();
   const shell = getShell();
   let isOver = $state(false);
-  let load = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
+  let pendingLoad = $state.raw<{ lab: string; sources: readonly DataSource[]; canAdd: boolean } | null>(null);
   const lab = $derived(shell.router.route.page === 'lab' ? shell.router.route.lab : null);
   const recipe = $derived(lab === null ? undefined : shell.stores.recipe(shell.stores.lab(lab)?.recipe ?? ''));
   const hintInLab = $derived(recipe?.loadsData === true ? words.data.drop : words.files.dropInLab);
 
-  /** False if a node has taken it. */
+  /**
+   * Takes over a drag event that carries files. Returns false for other drags, and if a node on the canvas has already
+   * handled it.
+   */
   function claim(event: DragEvent): boolean {
     if (!hasFiles(event) || event.defaultPrevented) return false;
     // Otherwise the browser would open the file in place of the app.
@@ -38,7 +45,7 @@
     );
   }
 
-  // A drop can only be read during its event, so both functions do that before their first `await`.
+  // The data of a drop can only be read during its event, so both functions read it before their first `await`.
   async function openFolder(drop: DataTransfer): Promise<void> {
     const [folder] = drop.files;
     if (lab === null || !mayLoadData(recipe)) return dropRecipe(shell, folder, () => droppedFiles(drop, isLeftOut));
@@ -62,9 +69,10 @@
   async function askToLoad(picked: readonly Picked[]): Promise<void> {
     const name = lab;
     if (name === null) return;
-    // The list of recipes lacks a folder that was deployed but never added.
+    // The list of recipes does not have a recipe folder that was deployed but never added, so it is requested for the
+    // lab.
     const card = recipe ?? (await shell.client.call('lab.recipe', { lab: name })).card;
-    load = { lab: name, sources: sourcesOf(picked), canAdd: card?.addsData === true };
+    pendingLoad = { lab: name, sources: sourcesOf(picked), canAdd: card?.addsData === true };
   }
 </script>
 
@@ -77,8 +85,8 @@
   }}
 />
 
-{#key load}
-  {#if load !== null}<LoadDialog {...load} onClose={() => (load = null)} />{/if}
+{#key pendingLoad}
+  {#if pendingLoad !== null}<LoadDialog {...pendingLoad} onClose={() => (pendingLoad = null)} />{/if}
 {/key}
 
 {#if isOver}<div class="zone" class:clear={lab !== null} aria-hidden="true">
@@ -98,7 +106,7 @@
     font: var(--strong) var(--t-15) var(--sans);
     pointer-events: none;
   }
-  /* The nodes stay visible. */
+  /* In a lab the overlay is transparent, so that the nodes stay visible as drop targets. */
   .clear {
     align-items: end;
     background: none;

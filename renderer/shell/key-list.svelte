@@ -4,6 +4,7 @@
   import Button from '../parts/button.svelte';
   import Dialog from '../parts/dialog.svelte';
 
+  /** The dialog that lists all keyboard shortcuts by scope. */
   interface Props {
     onClose: () => void;
   }
@@ -11,7 +12,7 @@
 
   let close = $state<HTMLButtonElement | null>(null);
   const scopes = Object.keys(keyTable) as KeyScope[];
-  const linesOf = <S extends KeyScope>(scope: S) =>
+  const listShortcuts = <S extends KeyScope>(scope: S) =>
     Object.entries<string>(words.keys.does[scope]).map(([name, does]) => [keyLabel(scope, name as KeyName<S>), does]);
 </script>
 
@@ -23,7 +24,7 @@
       <section>
         <h3>{words.keys.scopes[scope]}</h3>
         <dl>
-          {#each linesOf(scope) as [keys, does] (keys)}
+          {#each listShortcuts(scope) as [keys, does] (keys)}
             <dt><kbd>{keys}</kbd></dt>
             <dd>{does}</dd>
           {/each}

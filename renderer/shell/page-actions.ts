@@ -15,7 +15,7 @@ import { WalkthroughTasks } from '../walkthrough/walkthrough-tasks.ts';
 import { manualPages } from './manual/pages.ts';
 import { sectionActions } from './manual/section-actions.ts';
 
-/** Opens the dialogs of the page. */
+/** The callbacks with which palette entries open the page's dialogs. */
 export interface Openers {
   options(recipe: RecipeCard): void;
   script(lab: string): void;
@@ -29,37 +29,37 @@ export interface Openers {
 const { groups } = words.palette;
 
 /**
- * The entries of the palette on all screens: labs, recipes, and the page itself. Screens add their own. Of two equal
- * matches, the earlier wins.
- * @param shown the lab whose screen is shown, which has its own entries for its nodes
+ * Builds the command palette's entries that exist on all screens: for labs, recipes, help and the page itself. Screens
+ * add their own. Of two equally good matches, the earlier one wins.
+ * @param openLab the lab whose screen is shown, which has its own entries for its nodes
  */
-export function pageActions(shell: Shell, open: Openers, shown: string | null): readonly Action[] {
+export function pageActions(shell: Shell, open: Openers, openLab: string | null): readonly Action[] {
   const tasks = new LabTasks(shell);
   const labs = shell.stores.labs ?? [];
-  const away = shell.canDeploy ? {} : { unavailable: words.engine.none };
+  const engineAvailability = shell.canDeploy ? {} : { unavailable: words.engine.none };
   return [
     { id: 'home', group: groups.go, title: words.palette.goHome, run: () => shell.router.go({ page: 'home' }) },
-    ...resultActions(shell, shown),
-    ...labs.filter(({ name }) => name !== shown).flatMap((lab) => waysTo(shell, lab)),
+    ...resultActions(shell, openLab),
+    ...labs.filter(({ name }) => name !== openLab).flatMap((lab) => navigationActions(shell, lab)),
     ...(shell.stores.recipes ?? []).flatMap((recipe) => [
       {
         id: `deploy:${recipe.kind}`,
         group: groups.deploy,
         title: words.palette.deploy(recipe.title),
-        ...away,
+        ...engineAvailability,
         run: () => void shell.attempt(tasks.deploy({ recipe: recipe.kind })),
       },
       {
         id: `options:${recipe.kind}`,
         group: groups.deploy,
         title: words.palette.deployOptions(recipe.title),
-        ...away,
+        ...engineAvailability,
         run: () => open.options(recipe),
       },
     ]),
     { id: 'import', group: groups.deploy, title: words.palette.importFile, run: () => open.importFile() },
     ...recipeActions(shell),
-    ...labs.flatMap((lab) => tasksOf(shell, lab, open).map((action) => ({ ...action, lab: lab.name }))),
+    ...labs.flatMap((lab) => labOperationActions(shell, lab, open).map((action) => ({ ...action, lab: lab.name }))),
     ...new WalkthroughTasks(shell).actions(shell.stores.walkthroughs),
     {
       id: 'challenge',
@@ -126,7 +126,8 @@ function recipeActions(shell: Shell): readonly Action[] {
   ];
 }
 
-function waysTo(shell: Shell, { name: lab, nodes }: LabSummary): readonly Action[] {
+/** Builds the entries that go to a lab, or to one of its nodes. */
+function navigationActions(shell: Shell, { name: lab, nodes }: LabSummary): readonly Action[] {
   const go = () => shell.router.go({ page: 'lab', lab });
   return [
     { id: `open:${lab}`, lab, group: groups.go, title: words.palette.openLab(lab), run: go },
@@ -143,10 +144,15 @@ function waysTo(shell: Shell, { name: lab, nodes }: LabSummary): readonly Action
   ];
 }
 
-function tasksOf(shell: Shell, { name: lab, state, recipe: kind }: LabSummary, open: Openers): readonly Action[] {
+/** Builds the entries that operate on a lab: start, stop, snapshots, destroy and so on. */
+function labOperationActions(
+  shell: Shell,
+  { name: lab, state, recipe: kind }: LabSummary,
+  open: Openers,
+): readonly Action[] {
   const tasks = new LabTasks(shell);
   const group = groups.labs;
-  const saving = shell.stores.savingOf(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
+  const snapshotAvailability = shell.stores.savingOf(lab) === undefined ? {} : { unavailable: words.snapshots.busy };
   const changes: readonly Action[] = [
     ...(state === 'incomplete'
       ? [{ id: `finish:${lab}`, group, title: words.palette.finishLab(lab), run: () => void tasks.finish(lab) }]
@@ -155,10 +161,16 @@ function tasksOf(shell: Shell, { name: lab, state, recipe: kind }: LabSummary, o
       id: `start:${lab}`,
       group,
       title: words.palette.startLab(lab),
-      ...saving,
+      ...snapshotAvailability,
       run: () => void tasks.start(lab),
     },
-    { id: `stop:${lab}`, group, title: words.palette.stopLab(lab), ...saving, run: () => void tasks.stop(lab) },
+    {
+      id: `stop:${lab}`,
+      group,
+      title: words.palette.stopLab(lab),
+      ...snapshotAvailability,
+      run: () => void tasks.stop(lab),
+    },
     ...snapshotActions(shell, lab),
     { id: `destroy:${lab}`, group, title: words.palette.destroyLab(lab), run: () => void tasks.destroy(lab) },
   ];
@@ -174,7 +186,10 @@ function tasksOf(shell: Shell, { name: lab, state, recipe: kind }: LabSummary, o
   ];
 }
 
-/** The recipe of a lab, if its labs are deployed with files. */
+/**
+ * Returns a list with the lab's recipe if its labs are deployed with files, such as preseeds, and otherwise an empty
+ * list.
+ */
 function withDocuments(shell: Shell, kind: string): readonly RecipeCard[] {
   const recipe = shell.stores.recipe(kind);
   return recipe?.documents === undefined ? [] : [recipe];

@@ -7,6 +7,7 @@
   import Icon from '../parts/icon.svelte';
   import { defaultOf, findActions } from './find-actions.ts';
 
+  /** The command palette: a search field above the matching actions, nodes and labs. */
   interface Props {
     /** The open lab, or null. */
     lab: string | null;
@@ -17,16 +18,19 @@
   const id = $props.id();
 
   let query = $state('');
-  /** Id of the entry that the user has selected. Its place can change, because entries follow the state of the labs. */
-  let selected = $state<string | null>(null);
+  /**
+   * The id of the entry that the user has selected. It is not an index, because the entries change with the state of
+   * the labs.
+   */
+  let selectedId = $state<string | null>(null);
   let field = $state<HTMLInputElement | null>(null);
 
-  const found = $derived(findActions(shell.actions.all, query, lab));
-  /** Index of the entry that Enter runs; -1 if there is none. */
-  const chosen = $derived(
-    selected === null ? (defaultOf(found, lab) ?? -1) : found.findIndex(({ action }) => action.id === selected),
+  const matches = $derived(findActions(shell.actions.all, query, lab));
+  /** The index of the entry that Enter runs, or -1 if there is none. */
+  const activeIndex = $derived(
+    selectedId === null ? (defaultOf(matches, lab) ?? -1) : matches.findIndex(({ action }) => action.id === selectedId),
   );
-  const current = $derived(found[chosen]);
+  const current = $derived(matches[activeIndex]);
 
   function run(action: Action): void {
     if (action.unavailable !== undefined) return;
@@ -35,18 +39,18 @@
   }
 
   function onkeydown(event: KeyboardEvent): void {
-    const last = found.length - 1;
+    const last = matches.length - 1;
     const moves: Record<string, number> = {
-      ArrowDown: chosen >= last ? 0 : chosen + 1,
-      ArrowUp: chosen <= 0 ? last : chosen - 1,
-      PageDown: Math.min(last, chosen + 8),
-      PageUp: Math.max(0, chosen - 8),
+      ArrowDown: activeIndex >= last ? 0 : activeIndex + 1,
+      ArrowUp: activeIndex <= 0 ? last : activeIndex - 1,
+      PageDown: Math.min(last, activeIndex + 8),
+      PageUp: Math.max(0, activeIndex - 8),
     };
     const next = moves[event.key];
     if (next !== undefined) {
       event.preventDefault();
-      selected = found[next]?.action.id ?? null;
-      document.getElementById(`${id}-${chosen}`)?.scrollIntoView({ block: 'nearest' });
+      selectedId = matches[next]?.action.id ?? null;
+      document.getElementById(`${id}-${activeIndex}`)?.scrollIntoView({ block: 'nearest' });
     } else if (event.key === 'Enter' && !event.isComposing && current !== undefined) {
       event.preventDefault();
       run(current.action);
@@ -61,12 +65,12 @@
       <input
         bind:this={field}
         bind:value={query}
-        oninput={() => (selected = null)}
+        oninput={() => (selectedId = null)}
         {onkeydown}
         role="combobox"
         aria-expanded="true"
         aria-controls="{id}-list"
-        aria-activedescendant={current === undefined ? undefined : `${id}-${chosen}`}
+        aria-activedescendant={current === undefined ? undefined : `${id}-${activeIndex}`}
         aria-autocomplete="list"
         aria-label={words.palette.placeholder}
         placeholder={words.palette.placeholder}
@@ -75,16 +79,16 @@
       />
     </div>
     <ul id="{id}-list" role="listbox" aria-label={words.palette.title}>
-      {#each found as { action, at }, index (index)}
+      {#each matches as { action, at }, index (index)}
         <!-- The focus stays in the field, which handles all keys. -->
         <!-- svelte-ignore a11y_click_events_have_key_events -->
         <li
           id="{id}-{index}"
           role="option"
-          aria-selected={index === chosen}
+          aria-selected={index === activeIndex}
           aria-disabled={action.unavailable !== undefined}
           onclick={() => run(action)}
-          onpointermove={() => (selected = action.id)}
+          onpointermove={() => (selectedId = action.id)}
         >
           <span class="grow cut" title={action.title}>
             {#each action.title as letter, place (place)}{#if at.includes(place)}<b>
@@ -93,15 +97,15 @@
           </span>
           {#if action.unavailable}<span class="dim t12">{action.unavailable}</span>{/if}
           {#if action.keys}<kbd>{action.keys}</kbd>{/if}
-          <span class="group">{found[index - 1]?.action.group === action.group ? '' : action.group}</span>
+          <span class="group">{matches[index - 1]?.action.group === action.group ? '' : action.group}</span>
         </li>
       {/each}
     </ul>
-    {#if found.length === 0}<p class="none dim">{words.palette.none(query)}</p>{/if}
+    {#if matches.length === 0}<p class="none dim">{words.palette.none(query)}</p>{/if}
     <p class="hint dim t11">
-      {current === undefined && found.length > 0 && selected === null
+      {current === undefined && matches.length > 0 && selectedId === null
         ? words.palette.otherLab
-        : words.palette.hint}<span class="unseen" role="status">{words.palette.count(found.length)}</span>
+        : words.palette.hint}<span class="unseen" role="status">{words.palette.count(matches.length)}</span>
     </p>
   </div>
 </Dialog>

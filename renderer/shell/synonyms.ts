@@ -1,4 +1,7 @@
-/** What people type, and the words that the palette's entries have for it, the best one first. */
+/**
+ * Search synonyms of the command palette. Each pair has words that users may type, and the words that the entries use
+ * for the same thing, best first.
+ */
 export const synonyms: readonly (readonly [typed: readonly string[], meant: readonly string[]])[] = [
   [['terminal', 'console', 'ssh', 'bash', 'exec', 'login', 'attach', 'psql'], ['shell']],
   [

@@ -7,32 +7,36 @@
   import Mark from '../parts/mark.svelte';
   import RichText from '../parts/rich-text.svelte';
 
+  /** Shows the toasts of `shell.toasts`, and closes them after a while. */
   const shell = getShell();
-  const stayMs = 6000;
+  const visibleMs = 6000;
 
-  /** Closes a toast after its time, which starts again when pointer and focus have left it. Failures stay. */
-  function closing(toast: ShownToast) {
+  /**
+   * Creates the attachment that closes a toast after `visibleMs`. The timer is suspended while the toast has the
+   * pointer or the focus, and then starts over. Failures stay open.
+   */
+  function autoClose(toast: ShownToast) {
     return (element: HTMLElement) => {
       if (toast.mark === 'danger') return;
       let timer: ReturnType<typeof setTimeout>;
-      const hold = () => clearTimeout(timer);
-      const start = () => {
+      const stopTimer = () => clearTimeout(timer);
+      const restartTimer = () => {
         clearTimeout(timer);
-        timer = setTimeout(() => shell.toasts.close(toast.id), stayMs);
+        timer = setTimeout(() => shell.toasts.close(toast.id), visibleMs);
       };
-      const held = ['pointerenter', 'focusin'];
-      const free = ['pointerleave', 'focusout'];
-      for (const name of held) element.addEventListener(name, hold);
-      for (const name of free) element.addEventListener(name, start);
-      start();
-      return hold;
+      const enterEvents = ['pointerenter', 'focusin'];
+      const leaveEvents = ['pointerleave', 'focusout'];
+      for (const name of enterEvents) element.addEventListener(name, stopTimer);
+      for (const name of leaveEvents) element.addEventListener(name, restartTimer);
+      restartTimer();
+      return stopTimer;
     };
   }
 </script>
 
 <div class="toasts" aria-live="polite">
   {#each shell.toasts.shown as toast (toast.id)}
-    <div class="toast {toast.mark}" role={toast.mark === 'danger' ? 'alert' : 'status'} {@attach closing(toast)}>
+    <div class="toast {toast.mark}" role={toast.mark === 'danger' ? 'alert' : 'status'} {@attach autoClose(toast)}>
       <Mark kind={toast.mark} />
       <div class="grow">
         <b><RichText text={toast.title} /></b>

@@ -13,12 +13,16 @@
   import Icon from '../parts/icon.svelte';
   import Mark from '../parts/mark.svelte';
 
+  /**
+   * The bar at the top of every page: the logo and the open lab, the palette's button, the engine's status, the theme
+   * and the manual.
+   */
   interface Props {
-    /** Name of the lab, after "Quorate /". Left out on Home. */
+    /** The name of the lab, shown after "Quorate /". Omitted on the home page. */
     crumb?: string;
-    /** Beside the name, e.g. `MicroOVN · 3 nodes`. */
+    /** A label beside the name, e.g. `MicroOVN · 3 nodes`. */
     chip?: string;
-    /** Only shown on Home. */
+    /** The engine's health. Only passed on the home page, and null until it is known. */
     engine?: EngineHealth | null;
     onFind: () => void;
     onManual: () => void;
@@ -33,8 +37,8 @@
   });
   const themeIcon = { system: Monitor, light: Sun, dark: Moon };
   function nextTheme(): void {
-    const at = themeChoices.indexOf(shell.theme.choice);
-    shell.theme.choose(themeChoices[(at + 1) % themeChoices.length] ?? 'system');
+    const index = themeChoices.indexOf(shell.theme.choice);
+    shell.theme.choose(themeChoices[(index + 1) % themeChoices.length] ?? 'system');
   }
 </script>
 
@@ -44,7 +48,7 @@
     {#if crumb === undefined}<span>{words.product}</span>{/if}
   </a>
   {#if crumb !== undefined}<span class="slash" aria-hidden="true">/</span>{/if}
-  <!-- The screen of a lab puts its menu and its views here, with a portal. They take the place of the plain name. -->
+  <!-- A lab's screen portals its menu and its views into this element. They replace the plain name. -->
   <span id="screen-name"></span>
   {#if crumb !== undefined}
     <span class="crumb">
@@ -65,7 +69,7 @@
       </span>
     </span>
   {/if}
-  <!-- The current screen adds its buttons here, with a portal. -->
+  <!-- The current screen portals its buttons into this element. -->
   <span id="screen-bar"></span>
   <Button
     kind="quiet"

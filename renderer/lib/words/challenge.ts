@@ -2,7 +2,7 @@ import { challengeWords as shared } from '../../../shared/text/challenge-words.t
 import type { Level } from '../../../shared/model/challenge.ts';
 import { count } from '../format.ts';
 
-/** The texts of challenges. */
+/** The user interface texts of challenges: the dialog that starts one, its pane beside the lab, and its result. */
 export const challengeWords = {
   challenge: {
     ...shared,

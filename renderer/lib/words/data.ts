@@ -1,4 +1,4 @@
-/** Loading a user's file into a lab. */
+/** The user interface texts for loading a user's data file into a lab. */
 export const dataWords = {
   data: {
     drop: 'Drop a database file or a backup to load it into this lab. Drop files on a node to copy them there.',

@@ -1,4 +1,4 @@
-/** The files that a lab was deployed with, e.g. preseeds. */
+/** The user interface texts of the dialog that shows the files that a lab was deployed with, e.g. preseeds. */
 export const documentWords = {
   documents: {
     of: (title: string, lab: string) => `${title} of ${lab}`,

@@ -2,7 +2,9 @@ import { count } from '../format.ts';
 
 const areOrIs = (isPlural: boolean) => (isPlural ? 'are' : 'is');
 
-/** Home: the recipes, the labs, and the form of a deploy. */
+/**
+ * The user interface texts of the home page: its sections, the rows of labs, the deploy dialog and the script dialog.
+ */
 export const homeWords = {
   home: {
     deploy: 'Deploy a cluster',
@@ -20,11 +22,11 @@ export const homeWords = {
     },
     filterRecipes: 'Filter recipes',
     filterLabs: 'Filter labs',
-    noRecipeMatches: (typed: string) => `No recipe matches "${typed}".`,
-    noLabMatches: (typed: string) => `No lab matches "${typed}".`,
-    /** Empty for the usual state. */
+    noRecipeMatches: (filter: string) => `No recipe matches "${filter}".`,
+    noLabMatches: (filter: string) => `No lab matches "${filter}".`,
+    /** The status of a recipe's image. It is empty for the normal state. */
     image: { ready: '', 'to-build': 'image not built yet', building: 'building image…', unknown: '' },
-    /** The image of a folder is never built in the background. */
+    /** The image of a recipe folder is never built in the background. */
     imageLater: 'built on first use',
     imageFailed: 'Image build failed',
     imageFailedOf: (recipe: string) => `Image build of ${recipe} failed`,
@@ -55,7 +57,7 @@ export const homeWords = {
     isExperiment:
       'This is an experiment, which runs on a lab. Open the lab, and choose "Run an experiment…" in its Break menu.',
     cannotImport: (file: string) => `Cannot import ${file}`,
-    fileTooLarge: (limit: number) => `The file is larger than ${limit} KiB.`,
+    fileTooLarge: (maxKiB: number) => `The file is larger than ${maxKiB} KiB.`,
     mistakes: (number: number) => `${count(number, 'mistake')}. Nothing was created.`,
     correctHere: 'Correct it here…',
     similarLab: (recipe: string) => `Deploy ${recipe}…`,
@@ -111,7 +113,7 @@ export const homeWords = {
     title: (recipe: string) => `Deploy ${recipe}`,
     fromFile: (file: string) => `Filled in from ${file}. Nothing is created until you choose Deploy.`,
     similar: (file: string) => `The lab most similar to ${file}. Nothing is created until you choose Deploy.`,
-    /** A mistake in a text with several lines. */
+    /** A validation error in a multi-line text, with its line number. */
     inLine: (line: number, text: string) => `Line ${line}: ${text}`,
     fromLink: 'Filled in from a link. Nothing is created until you choose Deploy.',
     name: 'Name',
@@ -123,7 +125,7 @@ export const homeWords = {
     nodes: 'Nodes',
     nodesHelp: (min: number, max: number) => `${min} to ${max}`,
     memory: 'Memory per node',
-    memoryHelp: (usual: number) => `Default: ${usual} MiB. A limit, not a reservation.`,
+    memoryHelp: (defaultMiB: number) => `Default: ${defaultMiB} MiB. A limit, not a reservation.`,
     showMistake: (fields: number) => (fields === 1 ? 'Show the mistake' : `Show the first of ${fields} mistakes`),
     afterDeploy: 'After the deploy:',
     nextAction: (title: string, node: string | undefined, settings: Readonly<Record<string, unknown>>) =>

@@ -1,6 +1,8 @@
 import type { KeyName, KeyScope } from '../keys.ts';
 
-/** The list of keyboard shortcuts. It does not compile unless each shortcut has a line. */
+/**
+ * The texts of the list of keyboard shortcuts. The types ensure that every shortcut in `keyTable` has a description.
+ */
 export const keyWords = {
   keys: {
     title: 'Keyboard shortcuts',

@@ -1,9 +1,9 @@
 import { count } from '../format.ts';
 
-/** The top bar, the palette, and other parts of every page. */
+/** The user interface texts of the top bar, the command palette, and other parts that every page has. */
 export const pageWords = {
   top: {
-    /** Beside the name of a lab, e.g. `MicroOVN · 3 nodes`. */
+    /** The label beside the name of a lab, e.g. `MicroOVN · 3 nodes`. */
     chip: (recipe: string, nodes: number, place?: string) =>
       [recipe, count(nodes, 'node'), ...(place === undefined ? [] : [`on ${place}`])].join(' · '),
     find: 'Search, or run a command',

@@ -3,7 +3,7 @@ import { count } from '../format.ts';
 
 const testKinds = { full: 'recipe test', quick: 'quick recipe test', part: 'part of recipe test' } as const;
 
-/** Recipes that are folders, and files that the user chooses. */
+/** The user interface texts for adding, reviewing and removing recipe folders, and for dropping files on the window. */
 export const recipeWords = {
   files: {
     drop: 'Drop a lab file, a walkthrough or the folder of a recipe',
@@ -27,7 +27,7 @@ export const recipeWords = {
     tooLarge: (limit: number) =>
       `A browser can send at most ${limit} KiB of a recipe. Use \`quorate recipe add FOLDER\`, or the desktop app.`,
 
-    /** A short line, e.g. `Passed quick recipe test`. */
+    /** A short line with the result of a recipe's test, e.g. `Passed quick recipe test`. */
     test: (result: RecipeTestResult | undefined) =>
       result === undefined ? 'Recipe not tested' : `${result.passed ? 'Passed' : 'Failed'} ${testKinds[result.scope]}`,
 

@@ -3,7 +3,7 @@ import { noRole } from '../../../shared/model/members.ts';
 
 const inQuotes = (title: string) => `"${title}"`;
 
-/** Runs: their steps, questions and receipts. */
+/** The user interface texts of runs such as a deploy: their steps, confirmation dialogs and receipts. */
 export const runWords = {
   ask: {
     startAll: 'Start all nodes',
@@ -41,7 +41,7 @@ export const runWords = {
 
   run: {
     stepCount: (number: number) => `Steps (${number})`,
-    /** After "Cancel" and "Undo". */
+    /** The name of each kind of run, as it follows "Cancel" and "Undo". */
     what: {
       deploy: 'the deploy',
       finish: 'the deploy',
@@ -131,7 +131,7 @@ export const runWords = {
     undoRemoves: (objects: string) => `Undo removes what this run created: ${objects}.`,
     announceStep: (at: number, all: number, title: string) => `Step ${at} of ${all}: ${title}`,
     announceFailure: (title: string, message: string) => `${inQuotes(title)} failed. ${message}`,
-    /** The stages of a join. `when`: what has to be observed for it. */
+    /** The stages of a node joining a cluster. `when` says what has to be observed for a stage to count as reached. */
     join: {
       title: (node: string) => `Stages of the join of ${node}`,
       token: (node: string) => ({ title: 'token', when: `a member creates a token for ${node}` }),

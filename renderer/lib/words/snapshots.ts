@@ -3,7 +3,7 @@ import { listed } from '../../../shared/text/sentences.ts';
 const areOrIs = (nodes: readonly string[]) => (nodes.length > 1 ? 'are' : 'is');
 const wereOrWas = (nodes: readonly string[]) => (nodes.length > 1 ? 'were' : 'was');
 
-/** Taking, restoring and removing snapshots. */
+/** The user interface texts for taking, restoring and removing snapshots. */
 export const snapshotWords = {
   snapshots: {
     take: 'Take snapshot',

@@ -11,13 +11,13 @@ const drillVerbs = {
   process: 'Kill the database process of',
 } as const;
 
-/** The beginning of a value, as one line without backticks. */
+/** Shortens a value to its beginning: one line of at most 60 characters, without backticks. */
 function excerpt(value: string): string {
   const start = /^[^\n`]{0,60}/.exec(value)?.[0] ?? '';
   return start === value ? value : `${start}…`;
 }
 
-/** Walkthroughs: their cards on Home, and the pane beside the canvas. */
+/** The user interface texts of walkthroughs: their cards on the home page, and the pane beside the canvas. */
 export const walkthroughWords = {
   walkthrough: {
     section: 'Learn',

@@ -15,47 +15,50 @@ const plainTags: Readonly<Partial<Record<Nodes['type'], string>>> = {
   thematicBreak: 'hr',
 };
 
-/** Converts a page of the manual. Only the build runs this, so the app needs no parser. */
+/**
+ * Converts a Markdown page of the manual into the element tree, sections and table of contents that the app shows. Only
+ * the build runs this, so the app needs no Markdown parser.
+ */
 export function buildPage(markdown: string): BuiltPage {
-  const pieces = piecesOf(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
+  const pieces = convertNode(fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] }));
   const tags = tagsIn(pieces);
-  const [title = ''] = textOf(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
-  return { title, listed: listedIn(tags), sections: sectionsOf(tags), json: JSON.stringify(pieces) };
+  const [title = ''] = getText(tags.find(({ anchor }) => anchor !== undefined) ?? '').split(':');
+  return { title, listed: listContentsGroups(tags), sections: listSections(tags), json: JSON.stringify(pieces) };
 }
 
 const inFirstCells = (tags: readonly Tag[]): readonly Tag[] =>
   tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
 
-function listedIn(tags: readonly Tag[]): readonly Listed[] {
+function listContentsGroups(tags: readonly Tag[]): readonly Listed[] {
   const groups: { title: string; urls: string[] }[] = [];
   let urls: string[] | undefined;
   for (const row of tags.filter(({ tag }) => tag === 'tr')) {
     const [cell, inside] = tagsIn(row.children.slice(0, 1));
-    if (inside?.tag === 'strong') groups.push({ title: textOf(inside), urls: (urls = []) });
-    else if (cell?.tag === 'th' || textOf(cell ?? '') !== '') urls = undefined;
+    if (inside?.tag === 'strong') groups.push({ title: getText(inside), urls: (urls = []) });
+    else if (cell?.tag === 'th' || getText(cell ?? '') !== '') urls = undefined;
     urls?.push(...tagsIn(row.children).flatMap(({ url }) => url ?? []));
   }
   return groups;
 }
 
-function sectionsOf(tags: readonly Tag[]): readonly Section[] {
+function listSections(tags: readonly Tag[]): readonly Section[] {
   const starts = tags.flatMap((tag, at) =>
-    tag.anchor === undefined ? [] : [{ heading: textOf(tag), anchor: tag.anchor, at }],
+    tag.anchor === undefined ? [] : [{ heading: getText(tag), anchor: tag.anchor, at }],
   );
   return starts.map(({ heading, anchor, at }, index) => {
     const keys = inFirstCells(tags.slice(at, starts[index + 1]?.at)).filter(({ tag }) => tag === 'code');
-    return { heading, anchor, keys: keys.map(textOf).join(' ') };
+    return { heading, anchor, keys: keys.map(getText).join(' ') };
   });
 }
 
-/** All elements, at any depth. */
+/** Lists all elements in these pieces, at any depth, in document order. */
 export const tagsIn = (pieces: readonly Piece[]): readonly Tag[] =>
   pieces.flatMap((piece) => (typeof piece === 'string' ? [] : [piece, ...tagsIn(piece.children)]));
 
-const textOf = (piece: Piece): string => (typeof piece === 'string' ? piece : piece.children.map(textOf).join(''));
+const getText = (piece: Piece): string => (typeof piece === 'string' ? piece : piece.children.map(getText).join(''));
 
-function piecesOf(node: Nodes): readonly Piece[] {
-  const inside = () => ('children' in node ? node.children.flatMap(piecesOf) : []);
+function convertNode(node: Nodes): readonly Piece[] {
+  const convertChildren = () => ('children' in node ? node.children.flatMap(convertNode) : []);
   switch (node.type) {
     case 'text':
       return [node.value];
@@ -68,30 +71,31 @@ function piecesOf(node: Nodes): readonly Piece[] {
     case 'image':
       return [{ tag: 'img', picture: { url: node.url, alt: node.alt ?? '' }, children: [] }];
     case 'link':
-      return [{ tag: 'a', url: node.url, children: inside() }];
+      return [{ tag: 'a', url: node.url, children: convertChildren() }];
     case 'list':
-      return [{ tag: node.ordered === true ? 'ol' : 'ul', children: inside() }];
+      return [{ tag: node.ordered === true ? 'ol' : 'ul', children: convertChildren() }];
     case 'heading': {
-      // As GitHub names headings. The dialog's own title is the second level.
-      const anchor = inside()
-        .map(textOf)
+      // The anchor is derived as on GitHub. Headings are demoted by two levels, because the dialog's own title is an
+      // `h2`.
+      const anchor = convertChildren()
+        .map(getText)
         .join('')
         .toLowerCase()
         .replace(/[^\p{L}\p{N} _-]/gu, '')
         .replaceAll(' ', '-');
-      return [{ tag: `h${Math.min(6, node.depth + 2)}`, anchor, children: inside() }];
+      return [{ tag: `h${Math.min(6, node.depth + 2)}`, anchor, children: convertChildren() }];
     }
     case 'table': {
       const rows = node.children.map(({ children: cells }, index) => ({
         tag: 'tr',
-        children: cells.map((cell) => ({ tag: index === 0 ? 'th' : 'td', children: piecesOf(cell) })),
+        children: cells.map((cell) => ({ tag: index === 0 ? 'th' : 'td', children: convertNode(cell) })),
       }));
-      const shown = rows.filter((row) => textOf(row) !== '');
-      return [{ tag: 'table', children: [{ tag: 'tbody', children: shown }] }];
+      const nonEmptyRows = rows.filter((row) => getText(row) !== '');
+      return [{ tag: 'table', children: [{ tag: 'tbody', children: nonEmptyRows }] }];
     }
     default: {
       const tag = plainTags[node.type];
-      return tag === undefined ? inside() : [{ tag, children: inside() }];
+      return tag === undefined ? convertChildren() : [{ tag, children: convertChildren() }];
     }
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Pages of the released manual that are now a part of another: their file, their title, and the heading that has their
- * text. Released versions and their users name them so, and the palette still finds them by both.
+ * The pages of earlier releases of the manual whose text is part of another page: the old file, its title, and the
+ * heading that has the text. Released versions and their users refer to the old names, so the command palette finds the
+ * heading by both.
  */
 export const formerPages: readonly (readonly [file: string, title: string, now: string])[] = [
   ['app.md', 'A tour of the screen', 'app.md#the-app'],
@@ -32,6 +33,8 @@ export const formerPages: readonly (readonly [file: string, title: string, now: 
   ['what-is-real.md', 'What is real', 'what-runs.md#what-is-real'],
 ];
 
-/** The former files and titles of a heading, as words for the palette. */
+/** Lists the former file names and titles of a heading, as search keywords for the palette. */
 export const formerNamesOf = (path: string, anchor: string): readonly string[] =>
-  formerPages.flatMap(([file, title, now]) => (`docs/${now}` === `${path}#${anchor}` ? [`docs/${file}`, title] : []));
+  formerPages.flatMap(([file, title, target]) =>
+    `docs/${target}` === `${path}#${anchor}` ? [`docs/${file}`, title] : [],
+  );

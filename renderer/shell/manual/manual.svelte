@@ -6,10 +6,11 @@
   import PageText from './page-text.svelte';
   import { manualGroups, pageAt } from './pages.ts';
 
+  /** The dialog with the built-in manual: the list of pages beside the text of the current page. */
   interface Props {
-    /** Path of the page that is shown. */
+    /** The path of the page that is shown. */
     page: string;
-    /** A heading of that page to scroll to. It is `''` again afterwards. */
+    /** The anchor of a heading to scroll to. It is reset to `''` afterwards. */
     anchor: string;
     onKeys: () => void;
     onAbout: () => void;
@@ -17,29 +18,29 @@
   }
   let { page = $bindable(), anchor = $bindable(), onKeys, onAbout, onClose }: Props = $props();
 
-  let pages = $state<HTMLElement | null>(null);
-  let text = $state<HTMLElement | null>(null);
-  const shown = $derived(pageAt(page));
+  let navElement = $state<HTMLElement | null>(null);
+  let articleElement = $state<HTMLElement | null>(null);
+  const currentPage = $derived(pageAt(page));
 
   async function go(path: string, heading = ''): Promise<void> {
     page = path;
     await tick();
-    pages?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
-    text?.scrollTo({ top: 0 });
-    text?.querySelector(`[data-anchor="${CSS.escape(heading)}"]`)?.scrollIntoView();
-    text?.focus();
+    navElement?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
+    articleElement?.scrollTo({ top: 0 });
+    articleElement?.querySelector(`[data-anchor="${CSS.escape(heading)}"]`)?.scrollIntoView();
+    articleElement?.focus();
   }
 
   $effect(() => {
-    if (anchor === '' || text === null) return;
+    if (anchor === '' || articleElement === null) return;
     void go(page, anchor);
     anchor = '';
   });
 </script>
 
-<Dialog open title={words.manual.title} width={1120} {onClose} focus={() => text}>
+<Dialog open title={words.manual.title} width={1120} {onClose} focus={() => articleElement}>
   <div class="manual">
-    <nav bind:this={pages} aria-label={words.manual.pages}>
+    <nav bind:this={navElement} aria-label={words.manual.pages}>
       {#each manualGroups as group (group.title)}
         <div role="group" aria-label={group.title}>
           <div class="caption" aria-hidden="true">{group.title}</div>
@@ -51,8 +52,8 @@
     </nav>
     <!-- A region that scrolls must be reachable by keyboard. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-    <article bind:this={text} tabindex="0" aria-label={shown?.title}>
-      {#if shown !== undefined}{#key page}<PageText page={shown} onGo={go} />{/key}{/if}
+    <article bind:this={articleElement} tabindex="0" aria-label={currentPage?.title}>
+      {#if currentPage !== undefined}{#key page}<PageText page={currentPage} onGo={go} />{/key}{/if}
     </article>
   </div>
   {#snippet actions()}

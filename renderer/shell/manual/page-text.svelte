@@ -5,6 +5,10 @@
   import { pageAt, pictureAt, type ManualPage } from './pages.ts';
   import { targetOf, type Piece } from './tree.ts';
 
+  /**
+   * Renders one page of the manual from its prebuilt element tree. Links go to other pages, or open on the web after a
+   * confirmation.
+   */
   interface Props {
     page: ManualPage;
     onGo: (path: string, anchor: string) => unknown;
@@ -13,7 +17,10 @@
   const shell = getShell();
   const pieces = $derived(JSON.parse(page.json) as readonly Piece[]);
 
-  /** Whether it leads to the web or to a page. Other files of the project are not part of the app. */
+  /**
+   * Whether a link leads to the web or to a page of the manual. Other files of the project are not part of the app, so
+   * links to them are shown as plain text.
+   */
   function canFollow(url: string): boolean {
     const target = targetOf(url, page.path);
     return target === null || pageAt(target.path) !== undefined;
@@ -27,7 +34,7 @@
   }
 </script>
 
-<!-- One line, because space between the pieces would be shown. -->
+<!-- The snippet is on one line, because white space between the pieces would be rendered. -->
 <!-- prettier-ignore -->
 {#snippet show(all: readonly Piece[])}{#each all as piece, index (index)}{#if typeof piece === 'string'}<Unbroken text={piece} />{:else if piece.picture !== undefined}<img src={pictureAt(piece.picture.url, page.path)} alt={piece.picture.alt} />{:else if piece.url === undefined}<svelte:element this={piece.tag} data-anchor={piece.anchor}>{@render show(piece.children)}</svelte:element>{:else if canFollow(piece.url)}{@const url = piece.url}<a href="#/" title={url} onclick={(event) => follow(event, url)}>{@render show(piece.children)}</a>{:else}{@render show(piece.children)}{/if}{/each}{/snippet}
 
@@ -43,7 +50,10 @@
   img {
     display: block;
     width: 100%;
-    /* That of all pictures. Without it, a heading that a link leads to would move when they have loaded. */
+    /*
+     * The aspect ratio that all pictures have. Without it, a heading that a link leads to would move once they have
+     * loaded.
+     */
     aspect-ratio: 1440 / 900;
     border: 1px solid var(--line);
     border-radius: var(--r-4);

@@ -4,8 +4,8 @@ import { formerNamesOf } from './former-pages.ts';
 import type { BuiltPage } from './tree.ts';
 
 /**
- * An entry of the palette for each heading of the manual. The first of a page is left out unless it has keys or former
- * names, since the page has its own entry.
+ * Builds a command palette entry for each heading of the manual. A page's first heading is left out unless it has
+ * keywords or former names, since the page already has an entry.
  */
 export function sectionActions(
   pages: readonly (BuiltPage & { readonly path: string })[],
@@ -18,7 +18,7 @@ export function sectionActions(
         ? []
         : [
             {
-              // A page can have the same heading twice.
+              // The id uses the index, because a page can have the same heading twice.
               id: `manual:${path}:${index}`,
               group: words.palette.groups.help,
               title: words.manual.page(index === 0 ? heading : `${title}, ${heading}`),

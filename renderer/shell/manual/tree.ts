@@ -1,14 +1,15 @@
-/** A piece of a manual's page: a text, or an HTML element. */
+/** A node in the content of a manual page: a text, or an HTML element. */
 export type Piece = string | Tag;
 
+/** An HTML element of a manual page. */
 export interface Tag {
   readonly tag: string;
   readonly children: readonly Piece[];
-  /** Of a heading: the name that links use after `#`. */
+  /** For a heading: the name that links use after `#`. */
   readonly anchor?: string;
-  /** Of a link, as it is written. */
+  /** For a link: its target as written in the Markdown. */
   readonly url?: string;
-  /** Of a picture: its path as it is written, and its description. */
+  /** For a picture: its path as written in the Markdown, and its description. */
   readonly picture?: { readonly url: string; readonly alt: string };
 }
 
@@ -16,30 +17,33 @@ export interface Tag {
 export interface Section {
   readonly heading: string;
   readonly anchor: string;
-  /** The code in the first cells of its table rows, e.g. settings and warning codes. Separated by spaces. */
+  /**
+   * The inline code in the first cells of the section's table rows, e.g. settings and warning codes, separated by
+   * spaces. The palette searches it.
+   */
   readonly keys: string;
 }
 
-/** A group of a table of contents: a row whose first cell is bold, with the rows below it whose first cell is empty. */
+/** A group in a table of contents: a row whose first cell is bold, with the rows below it whose first cell is empty. */
 export interface Listed {
   readonly title: string;
-  /** Its links as they are written, in their order. */
+  /** The group's links as written in the Markdown, in their order. */
   readonly urls: readonly string[];
 }
 
-/** A Markdown file as the build puts it into the page. */
+/** A Markdown file of the manual, as the build converts it for the app's bundle. */
 export interface BuiltPage {
   /** The first heading, up to a colon. */
   readonly title: string;
   readonly listed: readonly Listed[];
   readonly sections: readonly Section[];
-  /** Its {@link Piece}s as JSON, which costs nothing until the page is opened. */
+  /** The page's content, a list of {@link ManualPiece}, as JSON, which is not parsed until the page is opened. */
   readonly json: string;
 }
 
 /**
- * The file and heading that a link leads to. Null for a link to the web.
- * @param from path of the page with the link, from the root of the project
+ * Resolves a link to the file and heading that it leads to. Returns null for a link to the web.
+ * @param from the path of the page with the link, relative to the root of the project
  */
 export function targetOf(url: string, from: string): { readonly path: string; readonly anchor: string } | null {
   if (URL.canParse(url)) return null;
