@@ -2,21 +2,21 @@ import type { FileStep, RecipeFile, Script } from './recipe-file.ts';
 import type { Path } from '../../../lib/files/shape/tree.ts';
 import type { ScriptKind } from './variables.ts';
 
-/** A script of a recipe, and where it is. */
+/** A script of a recipe, with its location in `recipe.yaml`. */
 export interface RecipeScript {
-  /** Its keys in the file, e.g. `['join', 0, 'run']`. */
+  /** The path of keys to the script in the file, e.g. `['join', 0, 'run']`. */
   readonly path: Path;
-  /** For people, e.g. `join: Add a learner`. */
+  /** A label for the user, e.g. `join: Add a learner`. */
   readonly title: string;
   readonly text: Script;
   readonly kind: ScriptKind;
   readonly user: string | null;
 }
 
-/** The lists of steps that a recipe can have, apart from those of actions. */
+/** The keys of `recipe.yaml` that hold the steps of a phase in a node's life cycle. */
 export const phases = ['prepare', 'bootstrap', 'join', 'leave', 'forget'] as const;
 
-/** The lists of steps under `upgrade`, `recoverQuorum` and `data`. */
+/** Lists the steps under `upgrade`, `recoverQuorum` and `data`, each list with its path in the file. */
 export const operationSteps = ({
   upgrade,
   recoverQuorum,
@@ -27,7 +27,7 @@ export const operationSteps = ({
   { path: ['data', 'switch'], steps: data?.switch ?? [] },
 ];
 
-const canaryScripts = {
+const canaryScriptKinds = {
   prepare: 'client',
   write: 'write',
   has: 'write',
@@ -38,57 +38,60 @@ const canaryScripts = {
   digest: 'node',
 } as const;
 
-/** Everything of `recipe.yaml` that runs in nodes. */
+/**
+ * Lists every script in a `recipe.yaml`, i.e. everything of it that runs in nodes, for validation and for the user's
+ * review.
+ */
 export function scriptsOf(recipe: RecipeFile): readonly RecipeScript[] {
   const { services, databases, actions, canary, tests, troubles, upgrade, recoverQuorum, data } = recipe;
-  const one = (path: Path, title: string, text: Script | null, rest: Pick<RecipeScript, 'kind' | 'user'>) =>
-    text === null ? [] : [{ path, title, text, ...rest }];
-  const ofSteps = (path: Path, of: string, steps: readonly FileStep[]) =>
-    steps.flatMap(({ title, run, user }, at) =>
-      one([...path, at, 'run'], `${of}: ${title}`, run, { kind: 'step', user }),
+  const entry = (path: Path, title: string, text: Script | null, details: Pick<RecipeScript, 'kind' | 'user'>) =>
+    text === null ? [] : [{ path, title, text, ...details }];
+  const stepEntries = (path: Path, titlePrefix: string, steps: readonly FileStep[]) =>
+    steps.flatMap(({ title, run, user }, index) =>
+      entry([...path, index, 'run'], `${titlePrefix}: ${title}`, run, { kind: 'step', user }),
     );
   return [
     ...services.flatMap(({ name, run, user }) =>
-      one(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
+      entry(['services', name, 'run'], `service ${name}`, run, { kind: 'node', user }),
     ),
     ...databases.flatMap((database) =>
       (['status', 'kill', 'holdWrites', 'releaseWrites', 'unreplicated', 'empty', 'givenUp'] as const).flatMap((key) =>
-        one(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
+        entry(['databases', database.id, key], `${key} of ${database.id}`, database[key], {
           kind: 'node',
           user: database.user,
         }),
       ),
     ),
-    ...phases.flatMap((phase) => ofSteps([phase], phase, recipe[phase])),
-    ...actions.flatMap(({ id, steps }) => ofSteps(['actions', id, 'steps'], `action ${id}`, steps)),
-    ...one(['upgrade', 'install'], 'upgrade: install', upgrade?.install ?? null, { kind: 'node', user: null }),
-    ...operationSteps(recipe).flatMap(({ path, steps }) => ofSteps(path, String(path[0]), steps)),
-    ...one(['recoverQuorum', 'log', 'lastWrite'], 'recoverQuorum: lastWrite', recoverQuorum?.log?.lastWrite ?? null, {
+    ...phases.flatMap((phase) => stepEntries([phase], phase, recipe[phase])),
+    ...actions.flatMap(({ id, steps }) => stepEntries(['actions', id, 'steps'], `action ${id}`, steps)),
+    ...entry(['upgrade', 'install'], 'upgrade: install', upgrade?.install ?? null, { kind: 'node', user: null }),
+    ...operationSteps(recipe).flatMap(({ path, steps }) => stepEntries(path, String(path[0]), steps)),
+    ...entry(['recoverQuorum', 'log', 'lastWrite'], 'recoverQuorum: lastWrite', recoverQuorum?.log?.lastWrite ?? null, {
       kind: 'file',
       user: null,
     }),
     ...(['save', 'check', 'prepare', 'load', 'discard'] as const).flatMap((key) =>
-      one(['data', key], `data: ${key}`, data?.[key] ?? null, {
+      entry(['data', key], `data: ${key}`, data?.[key] ?? null, {
         kind: key === 'discard' ? key : 'data',
         user: data?.user ?? null,
       }),
     ),
-    ...Object.entries(canaryScripts).flatMap(([key, kind]) =>
-      one(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScripts] ?? null, {
+    ...Object.entries(canaryScriptKinds).flatMap(([key, kind]) =>
+      entry(['canary', key], `canary: ${key}`, canary?.[key as keyof typeof canaryScriptKinds] ?? null, {
         kind,
         user: canary?.user ?? null,
       }),
     ),
-    ...tests.flatMap(({ title, run }, at) =>
-      one(['tests', at, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
+    ...tests.flatMap(({ title, run }, index) =>
+      entry(['tests', index, 'run'], `test: ${title}`, run, { kind: 'step', user: null }),
     ),
     ...troubles.flatMap((trouble) =>
       (['stage', 'mend'] as const).flatMap((key) =>
-        (trouble[key] ?? []).flatMap((move, at) =>
-          'run' in move
-            ? one(['troubles', trouble.name, key, at, 'run'], `trouble ${trouble.name}: ${key}`, move.run, {
+        (trouble[key] ?? []).flatMap((faultStep, index) =>
+          'run' in faultStep
+            ? entry(['troubles', trouble.name, key, index, 'run'], `trouble ${trouble.name}: ${key}`, faultStep.run, {
                 kind: 'move',
-                user: move.user ?? null,
+                user: faultStep.user ?? null,
               })
             : [],
         ),

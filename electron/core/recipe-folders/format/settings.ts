@@ -7,20 +7,23 @@ import { mapOf, mapped, refined, refuseValue, shortOrLong, listOf, suggest } fro
 import type { Shape, Spot } from '../../../lib/files/shape/shape.ts';
 import { firstHidden, line, oneOf, settingValue, truth, word } from '../../../lib/files/shape/values.ts';
 
-/** With a lower-case letter first and no `_`, it cannot be `PATH`, `BASH_ENV` or `http_proxy`. */
+/**
+ * The name of a setting or saved value, which becomes an environment variable. It must start with a lower-case letter
+ * and have no `_`, so that it cannot be `PATH`, `BASH_ENV` or `http_proxy`.
+ */
 export const variableName = word(
   'name of a variable',
   /^[a-z][A-Za-z0-9]{0,39}$/,
   'letters and digits, with a lower-case letter first, e.g. `electionTimeout`',
 );
 
-/** Bash computes with 64 bits, so a script can still multiply it. */
-const largest = 1e12;
+/** The largest magnitude of an integer setting. Bash computes with 64 bits, so a script can still multiply it. */
+const maxInteger = 1e12;
 const valueText = mapped(settingValue, String);
-/** It is read once the unit of its setting is known. */
-const limit = { ...valueText, what: 'number', schema: { type: ['integer', 'string'] } };
+/** The shape of `min` and `max`. They stay text until the unit of their setting is known. */
+const limitShape = { ...valueText, what: 'number', schema: { type: ['integer', 'string'] } };
 const choiceValue = word('choice', /^[\w.+:/-]{1,40}$/, 'letters, digits and `_.+:/-`');
-const most = { most: 20, least: 1 } as const;
+const choiceCountLimits = { most: 20, least: 1 } as const;
 
 const keys = section(
   'a setting',
@@ -32,9 +35,9 @@ const keys = section(
     default: required(valueText, 'The value if the user sets none.'),
     title: optional(line(60), null, 'Its label in forms. Default: its name.'),
     help: optional(line(300), '', 'What it changes.'),
-    min: optional(limit, null, 'For `integer`: the smallest value. Default: 0.'),
+    min: optional(limitShape, null, 'For `integer`: the smallest value. Default: 0.'),
     max: optional(
-      limit,
+      limitShape,
       null,
       'For `integer`: the largest value, which is required. For `text`: the most characters, by default 200.',
     ),
@@ -44,7 +47,7 @@ const keys = section(
       'For `integer`, e.g. `ms`. With a unit of time, size or rate, its values can be written in other units, too.',
     ),
     choices: optional(
-      shortList(),
+      choicesShape(),
       null,
       'For `choice`, which requires it: a list of values, or a map from each value to its title.',
     ),
@@ -54,9 +57,11 @@ const keys = section(
   { synonyms: { description: 'help', minimum: 'min', maximum: 'max', options: 'choices', enum: 'choices' } },
 );
 
-function shortList(): Shape<readonly (readonly [string, string])[]> {
-  const plain = mapped(listOf(choiceValue, 'a list', most), (all) => all.map((one) => [one, one] as const));
-  const titled = mapOf(choiceValue, line(60), 'a list or map', most);
+function choicesShape(): Shape<readonly (readonly [string, string])[]> {
+  const plain = mapped(listOf(choiceValue, 'a list', choiceCountLimits), (all) =>
+    all.map((one) => [one, one] as const),
+  );
+  const titled = mapOf(choiceValue, line(60), 'a list or map', choiceCountLimits);
   return {
     ...shortOrLong(plain, titled),
     what: 'list or map',
@@ -64,9 +69,12 @@ function shortList(): Shape<readonly (readonly [string, string])[]> {
   };
 }
 
-type Written = Omit<typeof keys.blank, 'min' | 'max'> & { readonly min: number | null; readonly max: number | null };
+type WrittenSetting = Omit<typeof keys.blank, 'min' | 'max'> & {
+  readonly min: number | null;
+  readonly max: number | null;
+};
 
-const onlyFor = {
+const typesAllowingKey = {
   min: ['integer'],
   max: ['integer', 'text'],
   unit: ['integer'],
@@ -74,14 +82,15 @@ const onlyFor = {
   required: ['text'],
 };
 
-function parameterOf(key: string, written: Written): Parameter {
+/** Converts a setting as written in `recipe.yaml` to a `Parameter`, filling in the defaults. */
+function toParameter(key: string, written: WrittenSetting): Parameter {
   const common = { key, title: written.title ?? key, help: written.help, ...(written.rare && { rare: true as const }) };
   const { type, default: text, min, max } = written;
   switch (type) {
     case 'integer': {
-      const wanted = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
-      const read = readAmount(text, wanted);
-      return { ...common, type, default: 'value' in read ? read.value : wanted.min, ...wanted };
+      const limits = { min: min ?? 0, max: max ?? Infinity, unit: written.unit ?? '' };
+      const read = readAmount(text, limits);
+      return { ...common, type, default: 'value' in read ? read.value : limits.min, ...limits };
     }
     case 'boolean':
       return { ...common, type, default: truthIn(text) === true };
@@ -97,12 +106,12 @@ function parameterOf(key: string, written: Written): Parameter {
   }
 }
 
-function check(written: Written, { path, found }: Spot): void {
+function checkSetting(written: WrittenSetting, { path, found }: Spot): void {
   const refuse = (key: string, message: string, fix: string) =>
     found.unreadable([...path, key], found.placeOf([...path, key]), [message, fix]);
   const { type, min, max, choices } = written;
-  for (const [key, types] of Object.entries(onlyFor))
-    if (written[key as keyof typeof onlyFor] !== null && !types.includes(type))
+  for (const [key, types] of Object.entries(typesAllowingKey))
+    if (written[key as keyof typeof typesAllowingKey] !== null && !types.includes(type))
       refuse(key, `A setting of the type \`${type}\` has no \`${key}\`.`, 'Remove it.');
   if (type === 'integer' && max === null)
     return refuse('max', 'A setting of the type `integer` needs `max`.', 'Add the largest value that works.');
@@ -110,38 +119,42 @@ function check(written: Written, { path, found }: Spot): void {
     return refuse('choices', 'A setting of the type `choice` needs `choices`.', 'Add `choices: [one, other]`.');
   if (max !== null && max < (min ?? 0))
     return refuse('max', `\`max\` is below ${min ?? 0}.`, 'Raise it, or set `min`.');
-  // The user has to fill in a required text, so its default can be empty.
+  // Allow an empty default even for a required text, since the user then has to fill it in.
   const read =
-    type === 'text' && written.default === '' ? null : settingFrom(written.default, parameterOf('', written));
+    type === 'text' && written.default === '' ? null : settingFrom(written.default, toParameter('', written));
   if (read !== null && 'why' in read) refuse('default', `The default ${read.why}.`, read.fix);
 }
 
-const setting = refined<typeof keys.blank, Written>(keys, { ...keys.blank, min: null, max: null }, (typed, spot) => {
-  const limitOf = (key: 'min' | 'max') => {
-    const [text, path] = [typed[key], [...spot.path, key]];
-    if (text === null || !spot.found.wasRead(path)) return null;
-    const read = readAmount(text, { unit: typed.unit ?? '', min: -largest, max: largest });
-    if ('value' in read) return read.value;
-    refuseValue({ ...spot, path }, spot.found.placeOfValue(path), read.why, read.fix);
-    return null;
-  };
-  const written = { ...typed, min: limitOf('min'), max: limitOf('max') };
-  if (spot.found.isWhole(spot.path)) check(written, spot);
-  return written;
-});
-
-/** The settings of a recipe or of an action. */
-export const settings: Shape<readonly Parameter[]> = mapped(
-  mapOf(variableName, setting, 'settings by name', { most: 30 }),
-  (all) => all.map(([key, written]) => parameterOf(key, written)),
+const setting = refined<typeof keys.blank, WrittenSetting>(
+  keys,
+  { ...keys.blank, min: null, max: null },
+  (typed, spot) => {
+    const readLimit = (key: 'min' | 'max') => {
+      const [text, path] = [typed[key], [...spot.path, key]];
+      if (text === null || !spot.found.wasRead(path)) return null;
+      const read = readAmount(text, { unit: typed.unit ?? '', min: -maxInteger, max: maxInteger });
+      if ('value' in read) return read.value;
+      refuseValue({ ...spot, path }, spot.found.placeOfValue(path), read.why, read.fix);
+      return null;
+    };
+    const written = { ...typed, min: readLimit('min'), max: readLimit('max') };
+    if (spot.found.isWhole(spot.path)) checkSetting(written, spot);
+    return written;
+  },
 );
 
-/** The value that a text stands for, or why the setting cannot have it. */
+/** The schema of the key `settings` of a recipe or an action. */
+export const settings: Shape<readonly Parameter[]> = mapped(
+  mapOf(variableName, setting, 'settings by name', { most: 30 }),
+  (all) => all.map(([key, written]) => toParameter(key, written)),
+);
+
+/** Parses a text as the value of a setting. Returns the value, or why it is invalid and how to fix it. */
 export function settingFrom(
   text: string,
   parameter: Parameter,
 ): { readonly value: Setting } | { readonly why: string; readonly fix: string } {
-  const not = (what: string, fix: string) => ({ why: `must be ${what}, not "${shown(text)}"`, fix });
+  const mustBe = (what: string, fix: string) => ({ why: `must be ${what}, not "${shown(text)}"`, fix });
   switch (parameter.type) {
     case 'integer': {
       const read = readAmount(text, parameter);
@@ -149,16 +162,18 @@ export function settingFrom(
     }
     case 'boolean': {
       const value = truthIn(text);
-      return value === undefined ? not('true or false', 'Write `true` or `false`.') : { value };
+      return value === undefined ? mustBe('true or false', 'Write `true` or `false`.') : { value };
     }
     case 'choice': {
       const values = parameter.choices.map(({ value }) => value);
-      return values.includes(text) ? { value: text } : not('one of the choices', suggest(text, values, 'They are'));
+      return values.includes(text) ? { value: text } : mustBe('one of the choices', suggest(text, values, 'They are'));
     }
     case 'text':
       if (/[\t\n]/.test(text) || firstHidden(text) !== -1)
-        return not('one line without control characters', 'Remove them: they could break a configuration file.');
-      if (text === '' && parameter.required) return not('a text', 'The setting is `required`.');
-      return text.length > parameter.max ? not(`at most ${parameter.max} characters`, 'Raise `max`.') : { value: text };
+        return mustBe('one line without control characters', 'Remove them: they could break a configuration file.');
+      if (text === '' && parameter.required) return mustBe('a text', 'The setting is `required`.');
+      return text.length > parameter.max
+        ? mustBe(`at most ${parameter.max} characters`, 'Raise `max`.')
+        : { value: text };
   }
 }

@@ -42,6 +42,9 @@ const step: Shape<FileStep> = section(
   },
 );
 
-/** A list of steps. */
+/**
+ * The schema of a list of steps in `recipe.yaml`, such as `bootstrap` or the `steps` of an action.
+ * @param least pass 1 if the list must not be empty
+ */
 export const steps = (least?: 1): Shape<readonly FileStep[]> =>
   listOf(step, 'a list of steps', { most: 40, ...(least && { least }) });

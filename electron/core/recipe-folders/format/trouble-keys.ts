@@ -27,16 +27,19 @@ const cause: Shape<FileCause> = section(
   { synonyms: { match: 'pattern', message: 'sentence', fix: 'repair', action: 'repair' } },
 );
 
-/** The table of causes. The first entry that matches the newest line counts. */
+/**
+ * The schema of the key `causes` in `recipe.yaml`: the product's known error messages. The first entry that matches the
+ * newest log line applies.
+ */
 export const causes = listOf(cause, 'a list of causes', { most: 60 });
 
-const who = withRoleWords('leader', 'follower', 'other', 'followers', 'all');
+const roleShape = withRoleWords('leader', 'follower', 'other', 'followers', 'all');
 
-const writtenMove = section(
-  'a move',
+const writtenFaultStep = section(
+  'a fault step',
   {
     on: optional(
-      who,
+      roleShape,
       'leader',
       'Its nodes, by their roles before the first move. `follower` and `other` are the first two followers.',
     ),
@@ -49,15 +52,15 @@ const writtenMove = section(
   { synonyms: { command: 'run', script: 'run', action: 'do' } },
 );
 
-const move = refined(writtenMove, { on: 'leader', run: '' } as Move, (written, { path, found }): Move => {
-  const { on, run, user: as, act } = written;
+const faultStep = refined(writtenFaultStep, { on: 'leader', run: '' } as Move, (written, { path, found }): Move => {
+  const { on, run, user: runAs, act } = written;
   if ([run, written.do, act].filter((one) => one !== null).length !== 1 && found.wasRead(path))
     found.refuse(path, ['A move has exactly one of `run`, `do` and `act`.', 'Write a move for each.']);
   if (written.do !== null) return { on, do: written.do, with: written.with };
-  return act === null ? { on, run: run ?? '', user: as } : { on, act };
+  return act === null ? { on, run: run ?? '', user: runAs } : { on, act };
 });
 
-const moves = listOf(move, 'a list of moves', { least: 1, most: 12 });
+const faultSteps = listOf(faultStep, 'a list of moves', { least: 1, most: 12 });
 
 const challenge = section('a challenge', {
   level: optional(oneOf('easy', 'medium'), 'easy', '`medium` if the trouble outlasts a restart of all nodes.'),
@@ -78,13 +81,13 @@ const trouble = section(
   'a trouble',
   {
     title: required(title, 'What has happened, e.g. `The WAL that a standby needs was removed`.'),
-    stage: required(moves, 'The moves that cause it, one after the other.'),
-    about: optional(who, null, 'The nodes that a true warning names.'),
+    stage: required(faultSteps, 'The moves that cause it, one after the other.'),
+    about: optional(roleShape, null, 'The nodes that a true warning names.'),
     says: optional(patterns, [], 'Texts in the message or the advice of that warning. `*` stands for any characters.'),
     quotes: optional(pattern, null, 'Text in the line that it quotes.'),
     harmless: optional(truth, false, 'The lab has to stay healthy instead, and have no such warning.'),
     expect: optional(expectation, null, 'The verdict in this state, as in `tests`.'),
-    mend: optional(moves, null, 'What a user does who reads the advice, if that is words instead of a button.'),
+    mend: optional(faultSteps, null, 'What a user does who reads the advice, if that is words instead of a button.'),
     loses: optional(truth, false, 'Its repair gives up writes, so the test adds `force` if the guard refuses it.'),
     leavesNoTrace: optional(
       truth,
@@ -98,7 +101,10 @@ const trouble = section(
   { synonyms: { name: 'title', steps: 'stage', settings: 'set', warning: 'says', repair: 'mend' } },
 );
 
-/** A recipe's own troubles. The values of their settings are still texts. */
+/**
+ * The schema of the key `troubles` in `recipe.yaml`: the scripted faults that a recipe declares. The values of their
+ * settings are still texts at this stage.
+ */
 export const troubles = mapped(mapOf(name, trouble, 'troubles by name', { most: 40 }), (all) =>
   all.map(([id, written]): Trouble => {
     const { about, says, quotes, mend } = written;

@@ -3,41 +3,48 @@ import { readStatusLine, type Status } from './status-line.ts';
 import { causeLine } from '../../../../shared/text/cause-line.ts';
 import type { StatusShell } from './status-shell.ts';
 
-/** Milliseconds for a status script. */
-const statusTimeout = 3000;
+/** The timeout of a status script, before the node's timeout factor is applied. */
+const statusTimeoutMs = 3000;
 
-/** Why a status script says nothing. */
+/** Why a recipe's status script did not yield a status. */
 export interface StatusFailure {
-  /** Continues "The status script…", without a full stop. */
+  /** The problem, as the continuation of "The status script…", without a full stop. */
   readonly problem: string;
-  /** It has printed a JSON object that is no status. */
+  /** Set if the script printed a JSON object that is not a valid status. */
   readonly isInvalid?: true;
-  /** The last line of its stderr. Can be empty. */
+  /** The line of the script's stderr that best explains the failure. Can be empty. */
   readonly error: string;
-  /** It ended with an exit code other than 0, so its error says why. */
+  /** Set if the script exited with a code other than 0, so that `error` says why. */
   readonly hasExited?: true;
-  /** It did not end in time. */
+  /** Set if the script timed out. */
   readonly isLate?: true;
-  /** Its error is one of the recipe's causes, so the server has responded. */
+  /** Set if `error` matches one of the recipe's `causes`, which shows that the server did respond. */
   readonly isRefusal?: true;
 }
 
+/** The result of running a status script once: the parsed status, or why there is none. */
 export type Answer = ({ readonly status: Status } | { readonly failure: StatusFailure }) & {
-  /** Whether the node has the mark of a member. Null if that was not seen. */
+  /**
+   * Whether the node has the marker file that shows that it was set up as a member. Null if that could not be
+   * determined.
+   */
   readonly isMarked: boolean | null;
 };
 
-/** Runs a status script once. @throws LabError 'node/not-running' | 'engine/*' */
+/**
+ * Runs a database's status script once in a node, and parses its output.
+ * @throws LabError 'node/not-running' | 'engine/*'
+ */
 export async function askStatus(shell: StatusShell, timeoutFactor: number): Promise<Answer> {
-  const timeout = statusTimeout * timeoutFactor;
-  const { end, stdout, stderr, isMarked } = await shell.run(timeout);
+  const timeoutMs = statusTimeoutMs * timeoutFactor;
+  const { end, stdout, stderr, isMarked } = await shell.run(timeoutMs);
   const failure = (problem: string) => ({ problem, error: foreignText(causeLine(stderr)) });
   if (end === 'flood') return { failure: { problem: 'printed more than 64 KiB', error: '' }, isMarked };
   if (end === 'late')
-    return { failure: { ...failure(`did not end within ${timeout / 1000} s`), isLate: true }, isMarked };
+    return { failure: { ...failure(`did not end within ${timeoutMs / 1000} s`), isLate: true }, isMarked };
   if (end !== 0) return { failure: { ...failure(`ended with exit code ${end}`), hasExited: true }, isMarked };
-  const read = readStatusLine(stdout);
-  return 'status' in read
-    ? { status: read.status, isMarked }
-    : { failure: { ...failure(read.problem), ...read }, isMarked };
+  const parsed = readStatusLine(stdout);
+  return 'status' in parsed
+    ? { status: parsed.status, isMarked }
+    : { failure: { ...failure(parsed.problem), ...parsed }, isMarked };
 }

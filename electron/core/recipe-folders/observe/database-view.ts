@@ -18,87 +18,100 @@ import type { Status } from './status-line.ts';
 import { inSync } from '../../../../shared/verdict/activity.ts';
 import { copyWords } from '../../../../shared/verdict/copy-words.ts';
 
-/** What is known about one database on one node. */
+/**
+ * What is known about one database on one node: the last output of its status script (`report`), and the state of its
+ * service.
+ */
 export interface NodeReport extends Seen<Status> {
   readonly address: string;
   readonly failure: StatusFailure | null;
-  /** From the log of its service, while it is stopped or silent. */
+  /** The line from the service's log that best explains why the server is stopped or unresponsive. */
   readonly logged: Quote | null;
-  /** Its service ends after each start, whatever it reports in between. */
+  /** Whether the service exits after each start, whatever the status script reports in between. */
   readonly isCrashing: boolean;
   readonly isMarked: boolean | null;
-  /** It was seen leading or following since its node started, and is not leaving. */
+  /**
+   * Whether the server has been seen as a leader or follower since its node started, and is not leaving the cluster.
+   */
   readonly hasWorked: boolean;
 }
 
-/** A database as the status lines of all nodes describe it. */
+/** Combines the status lines of all nodes into the view of one database of a recipe folder. */
 export function databaseView(
   file: Pick<RecipeFile, 'databases' | 'founders'>,
   database: FileDatabase,
-  given: readonly NodeReport[],
+  nodeReports: readonly NodeReport[],
 ): DatabaseView {
   const { promotedBy, withoutQuorum } = database;
-  const reports = database.kind === 'majority' ? withoutGroup(given) : given;
+  const reports = database.kind === 'majority' ? treatJoiningAsCandidates(nodeReports) : nodeReports;
   const view = withoutForeign({
     ...databaseInfo(database, file),
     electionTimer: null,
     ...(withoutQuorum === null ? {} : { withoutQuorum }),
     ...(promotedBy === null ? {} : { promotedBy: promotedBy.title, promotionNeeds: [promotedBy.needs ?? []].flat() }),
     ...(promotedBy?.choosesNewest === true ? { promotesInSync: true } : {}),
-    replicas: reports.map((report) => replicaOf(database, report, reports)),
+    replicas: reports.map((report) => buildReplica(database, report, reports)),
   });
-  const current = reports.flatMap(({ name, answers, report }) =>
+  const statuses = reports.flatMap(({ name, answers, report }) =>
     answers && report !== null ? [{ ...report, name }] : [],
   );
-  const needed = votesNeeded(
-    current.flatMap((one) => one.needed ?? []),
+  const needed = computeQuorumSize(
+    statuses.flatMap((one) => one.needed ?? []),
     view,
   );
-  const counted = needed === 0 || database.kind !== 'majority' ? view : { ...view, needed };
-  const { leader, voting } = tallyOf(counted);
-  const writers = current.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
+  const withQuorumSize = needed === 0 || database.kind !== 'majority' ? view : { ...view, needed };
+  const { leader, voting } = tallyOf(withQuorumSize);
+  const writers = statuses.filter(({ name }) => (database.leaderless ? voting.includes(name) : name === leader));
   const outage = writers.every((one) => one.outage !== undefined) ? writers[0]?.outage : undefined;
-  const count = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
-  const successorsNeeded = promotedBy === null ? 1 : Math.max(1, ...current.map((one) => one.needsCandidates ?? 1));
-  const whole = {
-    ...counted,
+  const followersNeeded = database.kind === 'primary' ? (writers[0]?.needsFollowers ?? 0) : 0;
+  const successorsNeeded = promotedBy === null ? 1 : Math.max(1, ...statuses.map((one) => one.needsCandidates ?? 1));
+  const complete = {
+    ...withQuorumSize,
     ...(successorsNeeded === 1 ? {} : { successorsNeeded }),
-    // Otherwise the headline would give the reason once for each node.
+    // Report an outage once for the database, not per replica. Otherwise the headline would repeat the reason for each
+    // node.
     ...(outage === undefined ? {} : { outage: { why: outage }, replicas: view.replicas.map(withoutRefusal) }),
-    ...(count === 0 ? {} : { needsFollowers: { count } }),
+    ...(followersNeeded === 0 ? {} : { needsFollowers: { count: followersNeeded } }),
   };
-  return database.kind === 'primary' ? withStricterFollowers(whole, reports) : whole;
+  return database.kind === 'primary' ? markStricterStandbys(complete, reports) : complete;
 }
 
 /**
- * Where the servers differ, the strictest one counts: it may be the next to decide. One that needs more votes than
- * there are never decides, but still votes, so one of the others has to be left. 0 if no server names a number.
+ * Returns the quorum size from the numbers that the servers report, or 0 if none reports one. If they differ, the
+ * strictest counts, since that server may be the next to decide. A server that needs more votes than there are voters
+ * can never decide but still votes, so the quorum must be large enough to include one of the others.
  */
-function votesNeeded(named: readonly number[], view: DatabaseView): number {
-  const possible = named.filter((votes) => votes <= tallyOf(view).voters);
-  return possible.length === 0 ? Math.max(0, ...named) : Math.max(...possible, named.length - possible.length + 1);
+function computeQuorumSize(reported: readonly number[], view: DatabaseView): number {
+  const attainable = reported.filter((votes) => votes <= tallyOf(view).voters);
+  return attainable.length === 0
+    ? Math.max(0, ...reported)
+    : Math.max(...attainable, reported.length - attainable.length + 1);
 }
 
 /**
- * A follower that asks for more followers than its primary does, and than it would have, could take no writes after a
- * promotion.
+ * Marks each standby that would refuse writes after a promotion, because it is configured to need more followers than
+ * the current primary does, and more than it would have.
  */
-function withStricterFollowers(view: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
-  const left = inSync(view).length - 1;
+function markStricterStandbys(view: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
+  const followersAfterPromotion = inSync(view).length - 1;
   const replicas = view.replicas.map((replica) => {
     const { node, kind } = replica;
-    const count = reports.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
-    if (kind !== 'standby' || count <= Math.max(left, view.needsFollowers?.count ?? 0)) return replica;
-    return { refusesClients: `${node} would refuse writes without ${copyWords(view).backups(count)}`, ...replica };
+    const followersNeeded = reports.find(({ name }) => name === node)?.report?.needsFollowers ?? 0;
+    if (kind !== 'standby' || followersNeeded <= Math.max(followersAfterPromotion, view.needsFollowers?.count ?? 0))
+      return replica;
+    return {
+      refusesClients: `${node} would refuse writes without ${copyWords(view).backups(followersNeeded)}`,
+      ...replica,
+    };
   });
   return { ...view, replicas };
 }
 
 /**
- * Members that wait to join while no group exists have lost their quorum. They have no vote only while there is a group
- * to join.
+ * If no member is a leader or follower, treats established members that report `joining` as candidates: they have lost
+ * their quorum. A joining member lacks a vote only while there is a group to join.
  */
-function withoutGroup(reports: readonly NodeReport[]): readonly NodeReport[] {
+function treatJoiningAsCandidates(reports: readonly NodeReport[]): readonly NodeReport[] {
   if (
     reports.some(
       ({ asking, answers, report }) => asking || (answers && ['leader', 'follower'].includes(report?.role ?? '')),
@@ -113,27 +126,28 @@ function withoutGroup(reports: readonly NodeReport[]): readonly NodeReport[] {
 }
 
 function withoutRefusal(replica: Replica): Replica {
-  const { refusesClients, ...rest } = replica;
-  return refusesClients === undefined ? replica : rest;
+  const { refusesClients, ...otherFields } = replica;
+  return refusesClients === undefined ? replica : otherFields;
 }
 
-function replicaOf(database: FileDatabase, seen: NodeReport, all: readonly NodeReport[]): Replica {
-  const { name: node, report: status } = seen;
+function buildReplica(database: FileDatabase, nodeReport: NodeReport, reports: readonly NodeReport[]): Replica {
+  const { name: node, report: status } = nodeReport;
   const base = {
-    ...observedBy('status script', seen),
+    ...observedBy('status script', nodeReport),
     node,
-    address: database.ports === null ? seen.address : `${seen.address}:${database.ports.peers}`,
-    ...(seen.detached.length > 0 ? { cut: true as const } : {}),
+    address: database.ports === null ? nodeReport.address : `${nodeReport.address}:${database.ports.peers}`,
+    ...(nodeReport.detached.length > 0 ? { cut: true as const } : {}),
   };
-  if (!seen.answers || status === null || status.role === 'stopped' || seen.isCrashing)
-    return replicaWith({ ...base, ...absent(database, seen, all), answers: false });
+  if (!nodeReport.answers || status === null || status.role === 'stopped' || nodeReport.isCrashing)
+    return replicaWith({ ...base, ...describeAbsentReplica(database, nodeReport, reports), answers: false });
   if (status.role === 'none') return replicaWith({ ...base, kind: 'none', votes: false });
   const { role, word, outage, facts } = status;
-  const named = role === 'leader' || role === 'follower' ? database.words[role] : role;
+  const roleName = role === 'leader' || role === 'follower' ? database.words[role] : role;
   return replicaWith({
     ...base,
-    // Generic code knows a candidate by this word.
-    role: role === 'candidate' ? role : (word ?? named),
+    // Product-independent code recognises a candidate by exactly this role name, so the product's own word goes into
+    // `status`.
+    role: role === 'candidate' ? role : (word ?? roleName),
     status: role === 'candidate' ? (word ?? null) : null,
     leads: role === 'leader' && !database.leaderless,
     term: status.term ?? null,
@@ -144,18 +158,23 @@ function replicaOf(database: FileDatabase, seen: NodeReport, all: readonly NodeR
     ...(facts === undefined
       ? {}
       : { facts: Object.entries(facts).map(([label, value]) => ({ label, value: String(value) })) }),
-    ...(database.kind === 'majority' ? asVoter(database, node, status, all) : asCopy(node, status, all)),
+    ...(database.kind === 'majority'
+      ? describeVoter(database, node, status, reports)
+      : describePrimaryOrStandby(node, status, reports)),
   });
 }
 
-/** A server that says nothing now. Its last role is not shown, but whether it led decides what its return would do. */
-function absent(
+/**
+ * Describes the replica of a server that is stopped or unresponsive. Its last role is not shown, but whether it was the
+ * leader is retained, since that decides what its return would do.
+ */
+function describeAbsentReplica(
   database: FileDatabase,
-  seen: NodeReport,
-  all: readonly NodeReport[],
+  nodeReport: NodeReport,
+  reports: readonly NodeReport[],
 ): Pick<Replica, 'kind'> & Partial<Replica> {
-  const { state, report: last, failure, logged } = seen;
-  const isStopped = seen.answers || seen.isCrashing;
+  const { state, report: last, failure, logged } = nodeReport;
+  const isStopped = nodeReport.answers || nodeReport.isCrashing;
   const kind: ReplicaKind =
     state === 'paused'
       ? 'frozen'
@@ -164,35 +183,39 @@ function absent(
         : state === 'running' || state === 'unreachable'
           ? 'unknown'
           : 'gone';
-  const isFollowed = all.some(
-    ({ answers, report }) => answers && report?.connected === true && leaderOf(report, all) === seen.name,
+  const isFollowed = reports.some(
+    ({ answers, report }) =>
+      answers && report?.connected === true && findLeaderNode(report, reports) === nodeReport.name,
   );
-  const led = last === null || last.role === 'stopped' ? null : last.role === 'leader';
+  const wasLeader = last === null || last.role === 'stopped' ? null : last.role === 'leader';
   const line = logged === null ? '' : `. Its log: ${foreignText(logged.text)}`;
   const why =
     failure === null ? null : `the status script ${failure.problem}${failure.error === '' ? '' : `: ${failure.error}`}`;
   return {
     kind,
-    status: isStopped ? `${seen.isCrashing ? 'keeps crashing' : 'stopped'}${line}` : why && `${why}${line}`,
+    status: isStopped ? `${nodeReport.isCrashing ? 'keeps crashing' : 'stopped'}${line}` : why && `${why}${line}`,
     ...(failure?.isRefusal === true && !isStopped ? { refusesStatus: true } : {}),
     ...(failure?.isInvalid === true && !isStopped ? { hasInvalidStatus: true } : {}),
-    // A server that waits for a person can still read its position from its files.
-    ...(seen.answers && last?.role === 'stopped' && database.kind === 'majority' ? { index: last.index ?? null } : {}),
+    // A stopped server that awaits manual recovery can still report its log position from its files.
+    ...(nodeReport.answers && last?.role === 'stopped' && database.kind === 'majority'
+      ? { index: last.index ?? null }
+      : {}),
     serverId: last?.id ?? null,
     ...(database.kind === 'majority'
       ? { votes: state !== 'created' && last?.role !== 'none' && last?.role !== 'learner' }
-      : { leads: kind === 'unknown' && isFollowed ? true : led, term: last?.term ?? null }),
+      : { leads: kind === 'unknown' && isFollowed ? true : wasLeader, term: last?.term ?? null }),
   };
 }
 
-function asVoter({ leaderless }: FileDatabase, node: string, status: Status, all: readonly NodeReport[]) {
+/** Returns the replica fields of a responding server in a `majority` database. */
+function describeVoter({ leaderless }: FileDatabase, node: string, status: Status, reports: readonly NodeReport[]) {
   const { role, members = [] } = status;
   const votes = role !== 'joining' && role !== 'learner';
   const servers = members.map((member): KnownServer => {
     const { address = '' } = member;
-    const at = nodeAt(address, all) ?? nodeWithId(member.id, all);
-    const id = member.id ?? all.find(({ name }) => name === at)?.report?.id ?? at ?? address;
-    return { id, address, node: at, role: member.votes === false ? 'learner' : 'voter' };
+    const memberNode = findNodeByAddress(address, reports) ?? findNodeById(member.id, reports);
+    const id = member.id ?? reports.find(({ name }) => name === memberNode)?.report?.id ?? memberNode ?? address;
+    return { id, address, node: memberNode, role: member.votes === false ? 'learner' : 'voter' };
   });
   const kind: ReplicaKind = !votes
     ? 'joining'
@@ -205,25 +228,30 @@ function asVoter({ leaderless }: FileDatabase, node: string, status: Status, all
     kind,
     votes,
     connected: role === 'candidate' || role === 'joining' ? false : true,
-    leader: leaderless ? null : role === 'leader' ? node : leaderOf(status, all),
+    leader: leaderless ? null : role === 'leader' ? node : findLeaderNode(status, reports),
     ...(status.passedOver === undefined || leaderless
       ? {}
       : { passedOver: `${node} is not elected: ${status.passedOver}` }),
-    // Outside the group, a server may only list itself.
+    // A server outside a leaderless group may list only itself, so ignore its member list.
     servers: leaderless && role === 'candidate' ? [] : servers,
     ...(members.some(({ reachable }) => reachable !== undefined)
-      ? { peers: servers.filter((_, at) => members[at]?.reachable !== false).map(({ id }) => id) }
+      ? { peers: servers.filter((_, index) => members[index]?.reachable !== false).map(({ id }) => id) }
       : {}),
   };
 }
 
-function asCopy(node: string, status: Status, all: readonly NodeReport[]): Pick<Replica, 'kind'> & Partial<Replica> {
+/** Returns the replica fields of a responding server in a `primary` database. */
+function describePrimaryOrStandby(
+  node: string,
+  status: Status,
+  reports: readonly NodeReport[],
+): Pick<Replica, 'kind'> & Partial<Replica> {
   const { role, connected = null } = status;
   if (role === 'leader') return { kind: 'active', leader: node };
   if (role === 'joining' || role === 'candidate') return { kind: role, connected: false };
-  const leader = leaderOf(status, all);
+  const leader = findLeaderNode(status, reports);
   const passedOver = status.passedOver ?? (role === 'learner' ? 'it is a learner' : undefined);
-  const isElsewhere = status.leader !== undefined && leader === null;
+  const followsUnknownNode = status.leader !== undefined && leader === null;
   return {
     kind: 'standby',
     connected,
@@ -231,7 +259,7 @@ function asCopy(node: string, status: Status, all: readonly NodeReport[]): Pick<
     sync: {
       from: status.leader ?? '',
       node: leader,
-      connected: isElsewhere ? false : connected,
+      connected: followsUnknownNode ? false : connected,
       behind: null,
       exclude: [],
     },
@@ -239,25 +267,25 @@ function asCopy(node: string, status: Status, all: readonly NodeReport[]): Pick<
   };
 }
 
-/** The node that has last reported this id as its own. */
-const nodeWithId = (id: string | undefined, all: readonly NodeReport[]): string | null =>
-  all.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
+/** Finds the node that last reported this server id as its own. */
+const findNodeById = (id: string | undefined, reports: readonly NodeReport[]): string | null =>
+  reports.find(({ report }) => id !== undefined && report?.id === id)?.name ?? null;
 
-/** The node that a status names as its leader, by an id or an address. */
-function leaderOf({ leader, members = [] }: Status, all: readonly NodeReport[]): string | null {
+/** Finds the node that a status names as its leader, by server id or by address. */
+function findLeaderNode({ leader, members = [] }: Status, reports: readonly NodeReport[]): string | null {
   if (leader === undefined) return null;
   const listed = members.find(({ id }) => id === leader);
-  return nodeWithId(leader, all) ?? nodeAt(listed?.address ?? leader, all);
+  return findNodeById(leader, reports) ?? findNodeByAddress(listed?.address ?? leader, reports);
 }
 
 /**
- * The node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. It need not have a
- * container any more, since the last byte of an address is 10 + the number of its node.
+ * Finds the node in an address such as `172.28.31.12`, `http://172.28.31.12:2380` or `node-2:7000`. This works even if
+ * the node's container is gone, because the last byte of an address is 10 + the number of the node.
  */
-function nodeAt(address: string, all: readonly NodeReport[]): string | null {
+function findNodeByAddress(address: string, reports: readonly NodeReport[]): string | null {
   const [, subnet, last, name] = /(?<![\w.])(?:(\d+\.\d+\.\d+)\.(\d+)(?![\d.])|(node-\d+)\b)/.exec(address) ?? [];
   if (name !== undefined) return name;
   const number = Number(last) - 10;
-  const isOurs = all.some((one) => one.address.startsWith(`${subnet}.`));
-  return isOurs && number >= nodeLimits.min && number <= nodeLimits.max ? `node-${number}` : null;
+  const isInLabSubnet = reports.some((one) => one.address.startsWith(`${subnet}.`));
+  return isInLabSubnet && number >= nodeLimits.min && number <= nodeLimits.max ? `node-${number}` : null;
 }

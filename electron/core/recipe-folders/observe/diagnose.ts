@@ -9,28 +9,33 @@ import { foreignText } from '../foreign-text.ts';
 import { startServicesId, type FileCause, type RecipeFile } from '../format/recipe-file.ts';
 import type { Look } from '../../recipes/service-looks.ts';
 
-/** Milliseconds for which a line of a log can explain a problem. */
-const recent = 120_000;
+/** The maximum age of a log line that can explain a problem. */
+const maxLogAgeMs = 120_000;
 
-/** Milliseconds before the end of a service in which it has logged why. */
-const lastWords = 3000;
+/** How long before its last log line a service that has exited may have logged the reason. */
+const exitReasonWindowMs = 3000;
 
-/** Milliseconds within which lines belong together, e.g. an error and the panic that repeats only a part of it. */
-const oneReport = 200;
+/** Log lines this close together count as one report, e.g. an error and the panic that repeats only a part of it. */
+const sameReportWindowMs = 200;
 
-/** A problem of one node. */
+/** A problem of one node, with the evidence that may explain it. */
 export interface Symptom {
   readonly node: string;
-  /** The service that it is about. Its lines from before its last start explain nothing, unless it keeps crashing. */
+  /**
+   * The service that the problem concerns. Log lines from before its last start are ignored, unless it keeps crashing.
+   */
   readonly service: string | null;
-  /** What a client or the status script has got. */
+  /** The error that a client or the status script received. */
   readonly error?: Quote | null;
   readonly look: Look | null;
-  /** When the node was last seen without a problem, if it was. */
+  /** When the node was last seen without a problem, or null if it never was. */
   readonly fineAt: number | null;
 }
 
-/** Explains the problems of a lab by its recipe's table of causes. */
+/**
+ * Explains the problems of a lab by matching errors and log lines against the `causes` table of its recipe folder, and
+ * offers the repairs that the table names.
+ */
 export class Diagnosis {
   constructor(
     private readonly lab: string,
@@ -38,37 +43,44 @@ export class Diagnosis {
   ) {}
 
   /**
-   * The advice of the cause that the error matches, or else the newest report in a log that matches one. Null if none
-   * does.
+   * Returns the advice of the known cause that matches the symptom's error, or else the newest matching report in the
+   * node's logs. Returns null if nothing matches.
    */
   known(symptom: Symptom): Advice | null {
     const { node, error = null } = symptom;
-    const ofError = error === null ? null : this.#firstCause([error], node);
-    if (ofError !== null) return ofError;
-    const lines = recentLines(symptom).toReversed();
+    const adviceForError = error === null ? null : this.#adviseOnFirstMatch([error], node);
+    if (adviceForError !== null) return adviceForError;
+    const lines = listRecentLines(symptom).toReversed();
     const newest = lines.find((line) => this.causeOf(quoteOf(line).text) !== undefined);
     if (newest === undefined) return null;
-    const report = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= oneReport);
-    return this.#firstCause(report.map(quoteOf), node);
+    const report = lines.filter(({ file, at }) => file === newest.file && newest.at - at <= sameReportWindowMs);
+    return this.#adviseOnFirstMatch(report.map(quoteOf), node);
   }
 
-  /** The same for the `outage` or `warning` of a status line, which needs no quote. */
+  /**
+   * Returns the advice of the known cause that matches the `outage` or `warning` text of a status line, without a
+   * quote. Returns null if none matches.
+   */
   ofSentence(sentence: string, node: string): Advice | null {
     const cause = this.causeOf(sentence);
-    return cause === undefined ? null : this.#adviceOf(cause, node);
+    return cause === undefined ? null : this.#buildAdvice(cause, node);
   }
 
   causeOf(text: string): FileCause | undefined {
-    return this.file.causes.find((cause) => explains(cause, text));
+    return this.file.causes.find((cause) => matchesCause(cause, text));
   }
 
-  /** {@link known}, or else that the cause is not known, with the best line. */
+  /**
+   * Like {@link findKnownAdvice}, but falls back to saying that the cause is unknown, with the most relevant log line.
+   */
   advice(symptom: Symptom): Advice {
     const quote = symptom.error ?? bestLine(symptom);
     return this.known(symptom) ?? { ...unknownCause(), ...(quote === null ? {} : { quote }) };
   }
 
-  /** The button for an id in `repair`. Null if the recipe has no such repair. */
+  /**
+   * Returns the advice, with its button, for the repair with this id. Returns null if the recipe has no such repair.
+   */
   repair(id: string | null | undefined, node: string): Advice | null {
     const { lab, file } = this;
     if (id === memberActions.remove.id && file.join.length > 0)
@@ -79,50 +91,53 @@ export class Diagnosis {
     return advise(lab, action.title, actionRemedy(action.id, action.on === 'node' ? node : undefined));
   }
 
-  #firstCause(quotes: readonly Quote[], node: string): Advice | null {
+  #adviseOnFirstMatch(quotes: readonly Quote[], node: string): Advice | null {
     for (const cause of this.file.causes) {
-      const quote = quotes.find(({ text }) => explains(cause, text));
-      if (quote !== undefined) return { ...this.#adviceOf(cause, node), quote: readable(quote) };
+      const quote = quotes.find(({ text }) => matchesCause(cause, text));
+      if (quote !== undefined) return { ...this.#buildAdvice(cause, node), quote: simplifyJsonQuote(quote) };
     }
     return null;
   }
 
-  #adviceOf({ sentence, repair, command }: FileCause, node: string): Advice {
+  #buildAdvice({ sentence, repair, command }: FileCause, node: string): Advice {
     const button =
       command === null ? this.repair(repair, node) : advise(this.lab, 'Run', { do: 'type', node, command });
-    const said = foreignText(sentence).replace(/\.?$/, '.');
-    return { ...button, fix: button === null ? said : `${said} ${button.fix}` };
+    const explanation = foreignText(sentence).replace(/\.?$/, '.');
+    return { ...button, fix: button === null ? explanation : `${explanation} ${button.fix}` };
   }
 }
 
-const explains = ({ pattern }: FileCause, text: string) => pattern.some((one) => matches(text, one));
+const matchesCause = ({ pattern }: FileCause, text: string) => pattern.some((one) => matches(text, one));
 
-function recentLines({ look, service, fineAt }: Symptom): readonly LogLine[] {
+function listRecentLines({ look, service, fineAt }: Symptom): readonly LogLine[] {
   if (look === null) return [];
   const state = look.services.get(service ?? '');
   const startedAt =
     state === undefined || state.pid === null || state.isCrashing ? 0 : look.at - (state.seconds + 1) * 1000;
-  // A problem is logged a moment before a status shows it.
-  const since = Math.max(look.at - recent, startedAt, (fineAt ?? 0) - 5000);
+  // Look back 5 s before the node was last fine, since a problem is logged a moment before a status shows it.
+  const since = Math.max(look.at - maxLogAgeMs, startedAt, (fineAt ?? 0) - 5000);
   return look.lines.filter(({ at }) => at >= since);
 }
 
-/** The line that says why a service has ended, or else the last error in any log. Null if the lines only inform. */
+/**
+ * Finds the log line that says why a service has exited, or else the most recent error in any log. Returns null if all
+ * lines are merely informational.
+ */
 export function bestLine(symptom: Symptom): Quote | null {
   const { look, service } = symptom;
   const state = look?.services.get(service ?? '');
-  const hasEnded = state !== undefined && (state.pid === null || state.isCrashing);
-  const all = look?.lines.filter(({ file }) => file === service) ?? [];
-  const own = all.filter(({ at }) => (all.at(-1)?.at ?? 0) - at <= lastWords);
-  const last = hasEnded ? own[causeIndex(own.map(({ text }) => text))] : undefined;
+  const hasExited = state !== undefined && (state.pid === null || state.isCrashing);
+  const serviceLines = look?.lines.filter(({ file }) => file === service) ?? [];
+  const finalLines = serviceLines.filter(({ at }) => (serviceLines.at(-1)?.at ?? 0) - at <= exitReasonWindowMs);
+  const last = hasExited ? finalLines[causeIndex(finalLines.map(({ text }) => text))] : undefined;
   const line =
-    (hasEnded ? own : recentLines(symptom)).findLast(({ level }) => level === 'error') ??
+    (hasExited ? finalLines : listRecentLines(symptom)).findLast(({ level }) => level === 'error') ??
     (last === undefined || /\b(?:info|notice)\b/i.test(last.text) ? undefined : last);
-  return line === undefined ? null : readable(quoteOf(line));
+  return line === undefined ? null : simplifyJsonQuote(quoteOf(line));
 }
 
-/** Of a line of JSON, only the message and the error, since the rest can be a whole stack. */
-function readable(quote: Quote): Quote {
+/** Reduces a JSON log line to its message and error, since the rest can be a whole stack trace. */
+function simplifyJsonQuote(quote: Quote): Quote {
   const parts = [...quote.text.matchAll(/"(?:msg|message|error)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, text]) => text);
   return quote.text.startsWith('{') && parts.length > 0 ? { ...quote, text: parts.join(': ') } : quote;
 }

@@ -3,55 +3,62 @@ import type { Millis } from '../../../../shared/model/observed.ts';
 import { followingOf } from '../../../../shared/verdict/activity.ts';
 import { tallyOf } from '../../../../shared/verdict/quorum.ts';
 
-/** Milliseconds in which a follower has to reach an index of its leader. */
-const lagLimit = 5000;
+/** How long a follower may take to reach an index that its leader has reported. */
+const maxLagMs = 5000;
 
-/** An index of the leader that a follower has not reached yet. */
+/** An index of the leader that a follower has not reached yet, and when the leader reported it. */
 interface Goal {
   readonly index: number;
   readonly since: Millis;
 }
 
 /**
- * Finds the followers of one database that do not keep up. The nodes are asked at different times, so under load every
- * follower seems to be behind. It only is if it does not reach what its primary had a while ago.
+ * Detects the followers of one database that do not keep up. The nodes are polled at different times, so under load
+ * every follower appears to be behind. A follower counts as lagging only if it fails to reach, within `maxLagMs`, an
+ * index that its leader had.
  */
 export class Lag {
   #leader: string | null = null;
   #goals: ReadonlyMap<string, Goal> = new Map();
-  /** The followers that have reached a goal, or have missed one. */
-  readonly #judged = new Set<string>();
+  /** The followers that have reached or missed a goal at least once, so that their state is known. */
+  readonly #decided = new Set<string>();
 
-  /** The followers that were seen behind for the first time, so a warning may follow. */
+  /**
+   * The followers that have been seen behind for the first time, and for which it is still undecided whether they lag.
+   */
   get open(): readonly string[] {
-    return [...this.#goals.keys()].filter((node) => !this.#judged.has(node));
+    return [...this.#goals.keys()].filter((node) => !this.#decided.has(node));
   }
 
   get isOpen(): boolean {
     return this.open.length > 0;
   }
 
-  /** To be called with each view. @returns it with these followers as impaired */
+  /** Call this with each new view of the database. @returns the view with its lagging followers marked as impaired */
   mark(database: DatabaseView): DatabaseView {
     const { leader } = tallyOf(database);
-    const before = leader === this.#leader ? this.#goals : new Map<string, Goal>();
-    const { index: newest = null, observedAt = null } = database.replicas.find(({ node }) => node === leader) ?? {};
+    const previousGoals = leader === this.#leader ? this.#goals : new Map<string, Goal>();
+    const { index: leaderIndex = null, observedAt = null } =
+      database.replicas.find(({ node }) => node === leader) ?? {};
     const goals = new Map<string, Goal>();
     const replicas = database.replicas.map((replica): Replica => {
       const { node, index } = replica;
       const follows = hasVotes(database)
         ? replica.kind === 'voter' && replica.answers && replica.cut !== true
         : followingOf(replica, database)?.state === 'follows';
-      if (!follows || index === null || index < 0 || newest === null || observedAt === null) return replica;
-      const old = before.get(node);
-      // A primary that restarts without its data counts from the beginning.
+      if (!follows || index === null || index < 0 || leaderIndex === null || observedAt === null) return replica;
+      const previousGoal = previousGoals.get(node);
+      // Keep the previous goal until it is reached, unless the leader's index has fallen below it: a primary that
+      // restarts without its data counts from the beginning.
       const goal =
-        old !== undefined && index < old.index && old.index <= newest ? old : { index: newest, since: observedAt };
-      const isLate = index < goal.index && (replica.observedAt ?? 0) - goal.since >= lagLimit;
+        previousGoal !== undefined && index < previousGoal.index && previousGoal.index <= leaderIndex
+          ? previousGoal
+          : { index: leaderIndex, since: observedAt };
+      const isLagging = index < goal.index && (replica.observedAt ?? 0) - goal.since >= maxLagMs;
       if (index < goal.index) goals.set(node, goal);
-      if (isLate || index >= (old ?? goal).index) this.#judged.add(node);
-      const message = `${node} is more than ${lagLimit / 1000} s behind ${leader}`;
-      return isLate ? { ...replica, impaired: { cause: 'behind', message } } : replica;
+      if (isLagging || index >= (previousGoal ?? goal).index) this.#decided.add(node);
+      const message = `${node} is more than ${maxLagMs / 1000} s behind ${leader}`;
+      return isLagging ? { ...replica, impaired: { cause: 'behind', message } } : replica;
     });
     [this.#leader, this.#goals] = [leader, goals];
     return { ...database, replicas };

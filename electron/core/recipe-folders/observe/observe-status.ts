@@ -27,12 +27,15 @@ import { probeWith } from './probe.ts';
 import { StatusShell } from './status-shell.ts';
 
 /**
- * Milliseconds that a change of roles waits for the answers of the other nodes. With their old ones, a handover would
- * look like a split.
+ * How long a change of roles is held back until the other nodes have responded again. With their stale responses, a
+ * switchover would look like a split brain.
  */
-const roundLimit = 300;
+const roleChangeRoundMs = 300;
 
-/** Observes a lab by running the status scripts of its recipe in each node. */
+/**
+ * Creates the observer of a recipe folder, which runs the recipe's status scripts in each node and turns their output
+ * into database views and warnings.
+ */
 export const observeStatus = (file: RecipeFile): ((context: ObserveContext) => Observer) =>
   observeWith((lab) => new StatusWatch(file, lab), {
     probesPeers: file.needs.some(({ need }) => need === 'net-admin'),
@@ -40,10 +43,10 @@ export const observeStatus = (file: RecipeFile): ((context: ObserveContext) => O
 
 class StatusWatch implements Watch {
   readonly #databases;
-  readonly #probed;
-  readonly #looks: ServiceLooks;
+  readonly #applyProbes;
+  readonly #serviceInspections: ServiceLooks;
   readonly #diagnosis: Diagnosis;
-  #nodes: string | null = null;
+  #topologyJson: string | null = null;
   #endRound: (() => void) | null = null;
 
   constructor(
@@ -52,18 +55,21 @@ class StatusWatch implements Watch {
   ) {
     this.#databases = file.databases.map((database) => ({
       database,
-      sources: lab.sources((_options, node) => this.#open(database, node)),
+      sources: lab.sources((_options, node) => this.#openSource(database, node)),
       leaderless: new Leaderless(),
       lag: new Lag(),
     }));
-    this.#looks = lab.add(new ServiceLooks(lab, logsOf(file)));
+    this.#serviceInspections = lab.add(new ServiceLooks(lab, logsOf(file)));
     this.#diagnosis = new Diagnosis(lab.request.name, file);
-    this.#probed = probeWith(file, lab, ({ node, quote }) =>
+    this.#applyProbes = probeWith(file, lab, ({ node, quote }) =>
       this.#diagnosis.advice({ ...this.#symptom(mainDatabase(file), node), error: quote }),
     );
   }
 
-  /** Where a person promotes, plans depend on who is behind, also in a process that has only just begun to watch. */
+  /**
+   * False while it is undecided whether a standby lags in a database with manual failover. Plans depend on that, even
+   * in a process that has only just begun to observe.
+   */
   get settled(): boolean {
     return !this.#databases.some(
       ({ database, lag }) => database.kind === 'primary' && database.promotedBy === null && lag.isOpen,
@@ -75,50 +81,54 @@ class StatusWatch implements Watch {
   }
 
   follow(nodes: readonly WatchedNode[]): void {
-    const before = this.#nodes;
-    this.#nodes = JSON.stringify([nodes, this.lab.links.all]);
-    if (before !== null && before !== this.#nodes) for (const source of this.#sources()) source.wake();
+    const before = this.#topologyJson;
+    this.#topologyJson = JSON.stringify([nodes, this.lab.links.all]);
+    if (before !== null && before !== this.#topologyJson) for (const source of this.#sources()) source.wake();
   }
 
   close(): void {
     this.#endRound?.();
   }
 
-  current(lasts: Lasts): Observations {
+  current(hasPersisted: Lasts): Observations {
     const { file, lab } = this;
     const reported = this.#databases.map(({ database, sources, leaderless, lag }) => {
-      const reports = sources.nodes.map((node) => this.#report(database, node, sources));
-      const told = markMayVote(databaseView(file, database, reports), reports, lasts);
-      const view = markUnheard(lag.mark(told), lasts);
+      const reports = sources.nodes.map((node) => this.#buildReport(database, node, sources));
+      const reportedView = markMayVote(databaseView(file, database, reports), reports, hasPersisted);
+      const view = markUnheard(lag.mark(reportedView), hasPersisted);
       for (const node of lag.open) sources.of(node)?.askOnceMore();
       return { database, leaderless, reports, view };
     });
-    const seen = reported.map((one) => {
+    const observed = reported.map((one) => {
       const { database, leaderless, reports } = one;
-      const plain = withManagers(one, reported);
-      leaderless.see(database.leaderless || tallyOf(plain).leaders.length > 0, lab.now());
+      const managedView = withManagers(one, reported);
+      leaderless.see(database.leaderless || tallyOf(managedView).leaders.length > 0, lab.now());
       const { since } = leaderless;
-      const { database: view, warnings } = this.#probed(since === null ? plain : { ...plain, leaderlessSince: since });
+      const { database: view, warnings } = this.#applyProbes(
+        since === null ? managedView : { ...managedView, leaderlessSince: since },
+      );
       const symptom = (node: string) => this.#symptom(database, node);
       const facts = { lab: lab.request.name, file, view, reports, diagnosis: this.#diagnosis, symptom };
-      return { database, view, reports, warnings: [...databaseWarnings(facts, lasts), ...warnings] };
+      return { database, view, reports, warnings: [...databaseWarnings(facts, hasPersisted), ...warnings] };
     });
     const names = this.#databases[0]?.sources.nodes.map(({ name }) => name) ?? [];
-    const reportsOf = (node: string) => seen.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
+    const listNodeReports = (node: string) =>
+      observed.flatMap(({ reports }) => reports.filter(({ name }) => name === node));
     const isUnmarked = (node: string) =>
-      reportsOf(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
+      listNodeReports(node).findLast(({ isMarked }) => isMarked !== null)?.isMarked === false;
     const unfinished = new Set(forms(lab.request) ? names.filter(isUnmarked) : []);
-    const servicesOn = (node: string) =>
-      seen.flatMap(({ database, view }) =>
+    const listServices = (node: string) =>
+      observed.flatMap(({ database, view }) =>
         view.replicas.some((one) => one.node === node && one.answers && one.kind !== 'none')
           ? [database.service ?? database.id]
           : [],
       );
-    // An upgrade brings all databases to one version. Without one, they may be different products.
-    const versioned = seen.filter(({ database }) => file.upgrade !== null || database === mainDatabase(file));
+    // With an `upgrade`, all databases share one version. Without one they may be different products, so report only
+    // the main database's version.
+    const versioned = observed.filter(({ database }) => file.upgrade !== null || database === mainDatabase(file));
     return {
-      databases: seen.map(({ view }) => view),
-      services: new Map(names.map((node) => [node, [...new Set(servicesOn(node))]])),
+      databases: observed.map(({ view }) => view),
+      services: new Map(names.map((node) => [node, [...new Set(listServices(node))]])),
       versions: new Map(
         names.map((node) => [
           node,
@@ -130,27 +140,27 @@ class StatusWatch implements Watch {
           ),
         ]),
       ),
-      answers: new Map(names.map((node) => [node, answersOf(reportsOf(node))])),
-      otherMembers: seen.flatMap(({ view }) => unlistedMembers(view)),
+      answers: new Map(names.map((node) => [node, combineResponses(listNodeReports(node))])),
+      otherMembers: observed.flatMap(({ view }) => listUnlistedMembers(view)),
       unfinished,
-      warnings: [...nodeWarnings(lab.request.name, unfinished), ...seen.flatMap(({ warnings }) => warnings)],
+      warnings: [...nodeWarnings(lab.request.name, unfinished), ...observed.flatMap(({ warnings }) => warnings)],
     };
   }
 
-  #report(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeReport {
+  #buildReport(database: FileDatabase, node: WatchedNode, sources: NodeSources<StatusSource>): NodeReport {
     const { name } = node;
     const source = sources.of(name);
-    const runs = node.state === 'running';
-    const look = this.#looks.known(name);
+    const isRunning = node.state === 'running';
+    const look = this.#serviceInspections.known(name);
     const { service } = database;
     return {
       ...node,
       address: addressOn(this.lab.nodes.named(name), network.role) ?? '',
-      answers: runs && source?.answers === true,
+      answers: isRunning && source?.answers === true,
       asking: sources.asking(name),
       lastAnswerAt: source?.lastAnswerAt ?? null,
       report: source?.status ?? null,
-      failure: runs ? this.#withRefusal(source?.failure ?? null) : null,
+      failure: isRunning ? this.#markRefusal(source?.failure ?? null) : null,
       logged: bestLine({ node: name, service, look, fineAt: source?.fineAt ?? null }),
       isCrashing: look?.services.get(service ?? '')?.isCrashing === true,
       isMarked: source?.isMarked ?? null,
@@ -158,21 +168,21 @@ class StatusWatch implements Watch {
     };
   }
 
-  #withRefusal(failure: StatusFailure | null): StatusFailure | null {
+  #markRefusal(failure: StatusFailure | null): StatusFailure | null {
     const isKnown = this.#diagnosis.causeOf(failure?.error ?? '') !== undefined;
     return failure !== null && failure.isLate !== true && isKnown ? { ...failure, isRefusal: true } : failure;
   }
 
   #symptom({ id, service }: FileDatabase, node: string): Symptom {
     const source = this.#databases.find(({ database }) => database.id === id)?.sources.of(node);
-    return { node, service, look: this.#looks.want(node), fineAt: source?.fineAt ?? null };
+    return { node, service, look: this.#serviceInspections.want(node), fineAt: source?.fineAt ?? null };
   }
 
   #sources(): readonly StatusSource[] {
     return this.#databases.flatMap(({ sources }) => sources.all);
   }
 
-  #open(database: FileDatabase, { id, name }: WatchedNode): StatusSource {
+  #openSource(database: FileDatabase, { id, name }: WatchedNode): StatusSource {
     const { lab } = this;
     const timeoutFactor = lab.nodes.named(name)?.timeoutFactor ?? 1;
     const shell = new StatusShell(lab.engine, id, database);
@@ -181,19 +191,20 @@ class StatusWatch implements Watch {
       ask: () => askStatus(shell, timeoutFactor),
       onClose: () => shell.close(),
       turn: () => Math.max(0, lab.nodes.names.indexOf(name)) / Math.max(1, lab.nodes.names.length),
-      onAnswer: (news) => this.#answered(source, news),
+      onAnswer: (news) => this.#onResponse(source, news),
     });
     return source;
   }
 
-  #answered(source: StatusSource, news: 'roles' | 'details' | null): void {
+  /** Publishes a response. After a change of roles, it first polls all other sources, for at most one round. */
+  #onResponse(source: StatusSource, news: 'roles' | 'details' | null): void {
     const publish = () => {
       this.#endRound?.();
       this.#endRound = null;
       this.lab.changed();
     };
     if (news === 'roles' && this.#endRound === null) {
-      this.#endRound = nodeTimers.after(roundLimit, publish);
+      this.#endRound = nodeTimers.after(roleChangeRoundMs, publish);
       for (const other of this.#sources()) if (other !== source) other.wake();
     }
     if (this.#endRound !== null) {
@@ -203,10 +214,10 @@ class StatusWatch implements Watch {
   }
 }
 
-/** The nodes that may be members although the list of voters does not name them. */
-function unlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
-  // A group without a leader may only list those that are in it now, and a silent node may be a server that is only
-  // known by its id.
+/** Lists the nodes that may be members although the list of voters does not name them. */
+function listUnlistedMembers({ replicas, traits }: DatabaseView): readonly string[] {
+  // A leaderless group may list only its current members, and an unresponsive node may be a server that is known only
+  // by its id.
   const hasNameless = replicas.some(({ servers }) => servers.some(({ node }) => node === null));
   return replicas
     .filter(
@@ -215,8 +226,8 @@ function unlistedMembers({ replicas, traits }: DatabaseView): readonly string[] 
     .map(({ node }) => node);
 }
 
-/** A node responds if any of its status scripts does. */
-function answersOf(reports: readonly NodeReport[]) {
+/** Combines the reports of one node: it counts as responding if any of its status scripts does. */
+function combineResponses(reports: readonly NodeReport[]) {
   const times = reports.flatMap(({ lastAnswerAt }) => lastAnswerAt ?? []);
   const answers = reports.some((one) => one.answers);
   return observedBy('status script', {

@@ -9,7 +9,10 @@ import { foreignText } from '../foreign-text.ts';
 import type { RecipeFile } from '../format/recipe-file.ts';
 import { memberValues, network, scriptWords } from '../run-script.ts';
 
-/** Adds to a database what its links mean, and what the canary's probes say about the way of clients. */
+/**
+ * Creates a function that adds two things to a database's view: the effect of link faults, and whether clients can
+ * reach its servers, as tested by the canary's `probe` and `probeFollower` scripts.
+ */
 export function probeWith(
   { canary, databases }: RecipeFile,
   lab: ObservedLab,
@@ -18,18 +21,18 @@ export function probeWith(
   const unprobed = (database: DatabaseView): Probed => ({ database: markLinks(database, lab.links), warnings: [] });
   const probed = databases.find(({ id }) => id === canary?.database);
   if (canary === null || probed === undefined || (canary.probe ?? canary.probeFollower) === null) return unprobed;
-  const scriptFor = (writes: boolean) =>
+  const chooseScript = (writes: boolean) =>
     writes || probed.forwardsWrites || probed.leaderless ? canary.probe : canary.probeFollower;
-  const addressOf = (node: string) => addressOn(lab.nodes.named(node), network.role) ?? '';
+  const getAddress = (node: string) => addressOn(lab.nodes.named(node), network.role) ?? '';
   let clients: readonly string[] = [];
-  const judge = probeClients(lab, {
-    addressOf: ({ node }, writes) => (scriptFor(writes) === null ? null : addressOf(node)),
+  const applyProbeResults = probeClients(lab, {
+    addressOf: ({ node }, writes) => (chooseScript(writes) === null ? null : getAddress(node)),
     canRunOn: (node) => clients.includes(node),
     explain,
     attempt: async ({ from, address, writes, timeout }) => {
-      const environment = { ...memberValues(lab.nodes.names.map((node) => [node, addressOf(node)])), server: address };
-      const words = scriptWords(scriptFor(writes) ?? 'false', canary.user, timeout);
-      const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', words, {
+      const environment = { ...memberValues(lab.nodes.names.map((node) => [node, getAddress(node)])), server: address };
+      const argv = scriptWords(chooseScript(writes) ?? 'false', canary.user, timeout);
+      const result = await lab.engine.exec(lab.nodes.named(from)?.id ?? '', argv, {
         timeout,
         environment,
         isPoll: true,
@@ -42,8 +45,8 @@ export function probeWith(
   });
   return (database) => {
     if (database.id !== probed.id) return unprobed(database);
-    // A node that is still joining may lack what a client needs, e.g. a password.
+    // Do not probe from a node that is still joining: it may lack what a client needs, e.g. a password.
     clients = database.replicas.filter(({ kind }) => kind !== 'none' && kind !== 'joining').map(({ node }) => node);
-    return judge(database);
+    return applyProbeResults(database);
   };
 }

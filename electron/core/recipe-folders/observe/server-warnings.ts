@@ -14,64 +14,82 @@ import type { NodeReport } from './database-view.ts';
 import { bestLine, type Diagnosis, type Symptom } from './diagnose.ts';
 
 /**
- * Milliseconds that a problem must last. Nodes are asked at different times, a supervisor restarts a server, and a
- * follower connects again.
+ * How long a problem must persist before it causes a warning. Short ones are normal: nodes are polled at different
+ * times (`role`), a supervisor restarts a server (`server`), and a follower reconnects (`connection`).
  */
 export const delays = { role: 1200, server: 2000, connection: 6000 } as const;
 
-/** What the warnings about one database come from. */
+/** The observations from which the warnings about one database are derived. */
 export interface WarningFacts {
   readonly lab: string;
   readonly file: RecipeFile;
   readonly view: DatabaseView;
   readonly reports: readonly NodeReport[];
   readonly diagnosis: Diagnosis;
-  /** To be called only for a node with a problem, since its logs are read from then on. */
+  /**
+   * Collects the evidence about a node. Call it only for a node with a problem, because it starts polling the node's
+   * logs.
+   */
   symptom(node: string): Symptom;
 }
 
-type Found = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
+type WarningDraft = Pick<Warning, 'code' | 'message' | 'peers'> & Advice;
 
-/** The warning about the server on one node, if it has a problem. */
-export function serverWarnings(facts: WarningFacts, report: NodeReport, lasts: Lasts): readonly Warning[] {
+/** Returns the warning about the database server on one node of a recipe folder's lab, or none if it has no problem. */
+export function serverWarnings(facts: WarningFacts, report: NodeReport, hasPersisted: Lasts): readonly Warning[] {
   const { name: node } = report;
   const replica = replicaOn(facts.view, node);
   if (replica === undefined || report.state !== 'running' || report.asking) return [];
   if (!replica.answers) facts.symptom(node);
-  // A server that keeps crashing changes between its states, so they share one delay.
-  if (!replica.answers && !lasts(`down ${node}`, delays.server)) return [];
-  const found =
-    asMember(facts, report, replica, lasts) ??
-    (replica.answers ? asCopy(facts, report, replica, lasts) : asSilent(facts, report, replica));
-  if (found === null) return [];
-  const isOfSetUp = !report.hasWorked && report.isMarked !== true;
-  const mayPass = isOfSetUp && found.code !== 'status/failed' && found.code !== 'replica/crashing';
-  return [{ ...found, node, ...(mayPass ? { unfinished: true } : {}) }];
+  // A server that keeps crashing alternates between its down states, so they share one delay.
+  if (!replica.answers && !hasPersisted(`down ${node}`, delays.server)) return [];
+  const draft =
+    diagnoseMembership(facts, report, replica, hasPersisted) ??
+    (replica.answers
+      ? diagnoseReplication(facts, report, replica, hasPersisted)
+      : diagnoseUnresponsive(facts, report, replica));
+  if (draft === null) return [];
+  const isStillBeingSetUp = !report.hasWorked && report.isMarked !== true;
+  const mayBeTransient = isStillBeingSetUp && draft.code !== 'status/failed' && draft.code !== 'replica/crashing';
+  return [{ ...draft, node, ...(mayBeTransient ? { unfinished: true } : {}) }];
 }
 
-/** A node that the cluster does not count, or that does not know the cluster. */
-function asMember(facts: WarningFacts, { isMarked }: NodeReport, replica: Replica, lasts: Lasts): Found | null {
+/**
+ * Diagnoses a membership problem: the node belongs to another cluster, was removed from this one, or has lost its
+ * database.
+ */
+function diagnoseMembership(
+  facts: WarningFacts,
+  { isMarked }: NodeReport,
+  replica: Replica,
+  hasPersisted: Lasts,
+): WarningDraft | null {
   const { lab, file, view, diagnosis } = facts;
   const { node } = replica;
-  const byHand = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
-  const replace = diagnosis.repair(memberActions.remove.id, node) ?? byHand;
+  const manualAdvice = { fix: 'Save what you need from it. Then erase its data, and let it join again.' };
+  const replace = diagnosis.repair(memberActions.remove.id, node) ?? manualAdvice;
   if (replica.foreign === true) {
     const { code, message, ...advice } = foreignWarning(lab, view, replica);
-    return { code, message, ...(file.join.length === 0 ? byHand : advice) };
+    return { code, message, ...(file.join.length === 0 ? manualAdvice : advice) };
   }
-  if (isMarked !== false && isRemoved(view, replica) && lasts(`removed ${node}`, delays.server))
+  if (isMarked !== false && isRemoved(view, replica) && hasPersisted(`removed ${node}`, delays.server))
     return { code: 'node/removed', message: `${view.short} no longer counts ${node} as a member.`, ...replace };
   if (isMarked !== true || replica.kind !== 'none') return null;
-  const known = diagnosis.known(facts.symptom(node));
-  if (!lasts(`none ${node}`, delays.server)) return null;
-  return { code: 'replica/lost', message: `${view.short} is no longer set up on ${node}.`, ...(known ?? replace) };
+  const knownAdvice = diagnosis.known(facts.symptom(node));
+  if (!hasPersisted(`none ${node}`, delays.server)) return null;
+  return {
+    code: 'replica/lost',
+    message: `${view.short} is no longer set up on ${node}.`,
+    ...(knownAdvice ?? replace),
+  };
 }
 
-function asSilent(
+/** Diagnoses a server that does not respond: it keeps crashing, its status script fails, or it is stopped. */
+function diagnoseUnresponsive(
   facts: WarningFacts,
   { name: node, failure, isCrashing }: NodeReport,
   replica: Replica,
-): Found | null {
+): WarningDraft | null {
   const { lab, file, view, diagnosis } = facts;
   const symptom = facts.symptom(node);
   if (isCrashing)
@@ -80,31 +98,36 @@ function asSilent(
       message: `${view.short} keeps crashing on ${node}.`,
       ...diagnosis.advice(symptom),
     };
-  if (failure !== null) return asFailed(facts, symptom, failure);
+  if (failure !== null) return diagnoseScriptFailure(facts, symptom, failure);
   if (replica.kind !== 'stopped') return null;
   const message = `${view.short} is stopped on ${node}.`;
-  // A service that runs is trying to start the server itself.
-  const isTried = (symptom.look?.services.get(symptom.service ?? '')?.pid ?? null) !== null;
-  const known = isTried ? diagnosis.known(symptom) : null;
+  // If the service is running, it is already trying to start the server, so look for a known cause of its failure.
+  const isServiceRunning = (symptom.look?.services.get(symptom.service ?? '')?.pid ?? null) !== null;
+  const knownAdvice = isServiceRunning ? diagnosis.known(symptom) : null;
   const quote = bestLine(symptom);
   const start = file.services.length === 0 ? {} : advise(lab, 'Start it', startRemedy(file, node));
-  return { code: 'replica/stopped', message, ...(known ?? { ...start, ...(quote === null ? {} : { quote }) }) };
+  return { code: 'replica/stopped', message, ...(knownAdvice ?? { ...start, ...(quote === null ? {} : { quote }) }) };
 }
 
-function asFailed({ lab, file, view, diagnosis }: WarningFacts, symptom: Symptom, failure: StatusFailure): Found {
+/** Diagnoses a failing status script. */
+function diagnoseScriptFailure(
+  { lab, file, view, diagnosis }: WarningFacts,
+  symptom: Symptom,
+  failure: StatusFailure,
+): WarningDraft {
   const { node } = symptom;
   const error = failure.error === '' ? null : { node, text: failure.error };
-  const known = diagnosis.known({ ...symptom, error });
+  const knownAdvice = diagnosis.known({ ...symptom, error });
   if (failure.isRefusal === true)
-    return { code: 'status/refused', message: `${view.short} on ${node} refuses to report its state.`, ...known };
-  // If it fails everywhere, the script is the likelier cause.
+    return { code: 'status/refused', message: `${view.short} on ${node} refuses to report its state.`, ...knownAdvice };
+  // If the script fails on all nodes, the script itself is the likelier cause.
   const worksElsewhere = view.replicas.some(({ answers }) => answers);
   const why =
     worksElsewhere && failure.hasExited === true && error !== null
       ? error.text.replace(/\.$/, '')
       : `its status script ${failure.problem}`;
   const message = `The state of ${view.short} on ${node} is unknown: ${why}.`;
-  if (known !== null) return { code: 'status/failed', message, ...known };
+  if (knownAdvice !== null) return { code: 'status/failed', message, ...knownAdvice };
   const run = { do: 'type', node, command: `node-status ${view.id}` } as const;
   const mayHang = file.services.length > 0 && (failure.isLate === true || worksElsewhere);
   const restart = startRemedy(file, node);
@@ -123,19 +146,24 @@ function asFailed({ lab, file, view, diagnosis }: WarningFacts, symptom: Symptom
 const startRemedy = ({ actions }: RecipeFile, node: string) =>
   actionRemedy(actions.find(({ repairs }) => repairs === 'server')?.id ?? startServicesId, node);
 
-/** A server that responds, but does not take part. */
-function asCopy(facts: WarningFacts, { report, isMarked }: NodeReport, replica: Replica, lasts: Lasts): Found | null {
+/** Diagnoses a server that responds but does not take part in replication or voting as it should. */
+function diagnoseReplication(
+  facts: WarningFacts,
+  { report, isMarked }: NodeReport,
+  replica: Replica,
+  hasPersisted: Lasts,
+): WarningDraft | null {
   const { view, diagnosis } = facts;
   const { node } = replica;
   const { state, leader } = quorumOf(view);
-  const explained = (code: Found['code'], message: string, delay: number): Found | null => {
+  const warnIfPersistent = (code: WarningDraft['code'], message: string, delayMs: number): WarningDraft | null => {
     const symptom = facts.symptom(node);
-    if (!lasts(`${code} ${node}`, delay)) return null;
-    // The recipe's own sentence is a warning already, which has the advice.
+    if (!hasPersisted(`${code} ${node}`, delayMs)) return null;
+    // If the status line has a `warning`, that becomes a warning of its own, which already carries the advice.
     return { code, message, peers: [], ...(report?.warning === undefined ? diagnosis.advice(symptom) : {}) };
   };
   if (hasVotes(view) && report?.role === 'learner')
-    return lasts(`learner ${node}`, delays.server)
+    return hasPersisted(`learner ${node}`, delays.server)
       ? {
           code: 'replica/learner',
           message: `${node} is a ${replica.role} of ${view.short}: it copies the data, but has no vote.`,
@@ -144,24 +172,24 @@ function asCopy(facts: WarningFacts, { report, isMarked }: NodeReport, replica: 
   const { impaired } = replica;
   if (impaired?.cause === 'behind' || impaired?.cause === 'unreachable') {
     const effect = hasVotes(view) ? 'Its vote does not count.' : 'A failover to it would lose writes.';
-    return explained(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, 0);
+    return warnIfPersistent(`replica/${impaired.cause}`, `${impaired.message}. ${effect}`, 0);
   }
-  // Without a leader, nobody follows one, and that has its own warning.
+  // Without a leader nobody can follow one, and that has its own warning.
   if (state !== 'quorum' || replica.cut === true) return null;
   if (isMarked === true && (report?.role === 'candidate' || report?.role === 'joining')) {
-    // Such a group forgets an absent member, so nothing else shows that it is missing.
-    const delay = view.traits.leaderless === true ? 0 : delays.connection;
+    // Warn at once in a leaderless group: it forgets an absent member, so nothing else shows that the node is missing.
+    const delayMs = view.traits.leaderless === true ? 0 : delays.connection;
     const group =
       leader === null ? `is outside the group of ${view.short}` : `does not follow ${leader} in ${view.short}`;
-    return explained('replica/outside', `${node} ${group}: it is ${replica.status ?? replica.role}.`, delay);
+    return warnIfPersistent('replica/outside', `${node} ${group}: it is ${replica.status ?? replica.role}.`, delayMs);
   }
   const following = followingOf(replica, view);
   if (following?.state !== 'outOfSync') return null;
   const message = `The ${copyWords(view).backup} on ${node} does not replicate: ${following.why}.`;
-  return explained('replica/not-in-sync', message, delays.connection);
+  return warnIfPersistent('replica/not-in-sync', message, delays.connection);
 }
 
-/** Whether the leader does not list a node that has a copy. */
+/** Whether the node has a replica that the leader does not list as a member. */
 function isRemoved(view: DatabaseView, { node, kind }: Replica): boolean {
   const servers = replicaOn(view, quorumOf(view).leader ?? '')?.servers ?? [];
   return (

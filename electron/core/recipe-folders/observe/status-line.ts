@@ -2,24 +2,25 @@ import * as v from 'valibot';
 import { foreignText } from '../foreign-text.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
 
-/** Most characters that a status script may print. */
+/** The maximum number of characters that a status script may print. */
 export const longestStatus = 64 * 1024;
 
+/** The values that `role` can have in a status line. */
 export const statusRoles = ['none', 'stopped', 'joining', 'learner', 'candidate', 'follower', 'leader'] as const;
 
-const text = (longest: number) =>
+const text = (maxChars: number) =>
   v.pipe(
     v.string('must be a string'),
-    v.transform((value) => foreignText(value, longest)),
+    v.transform((value) => foreignText(value, maxChars)),
   );
-/** JSON numbers lose digits above 2^53, so that two ids could become the same. */
+/** A server or cluster id. It must be a string: JSON numbers lose digits above 2^53, so two ids could become equal. */
 const id = v.pipe(v.string('must be a string; use `tostring` in jq'), text(80));
 const sentence = v.pipe(
   text(300),
   v.transform((value) => value.replace(/\.$/, '')),
 );
 const flag = v.boolean('must be true or false');
-const whole = (least: number) => {
+const integerFrom = (least: number) => {
   const message = `must be a whole number from ${least} on`;
   return v.pipe(v.number(message), v.integer(message), v.minValue(least, message));
 };
@@ -40,15 +41,15 @@ const schema = v.strictObject({
   version: v.optional(text(40)),
   id: v.optional(id),
   cluster: v.optional(id),
-  term: v.optional(whole(0)),
-  index: v.optional(whole(-1)),
+  term: v.optional(integerFrom(0)),
+  index: v.optional(integerFrom(-1)),
   leader: v.optional(v.pipe(v.string('must be a string; use `tostring` in jq'), text(200))),
   members: v.optional(v.pipe(v.array(member, 'must be a list'), v.maxLength(64, 'must have at most 64 entries'))),
-  needed: v.optional(whole(1)),
+  needed: v.optional(integerFrom(1)),
   connected: v.optional(flag),
   passedOver: v.optional(sentence),
-  needsFollowers: v.optional(whole(0)),
-  needsCandidates: v.optional(whole(1)),
+  needsFollowers: v.optional(integerFrom(0)),
+  needsCandidates: v.optional(integerFrom(1)),
   failsafe: v.optional(flag),
   outage: v.optional(sentence),
   warning: v.optional(sentence),
@@ -62,14 +63,16 @@ const schema = v.strictObject({
 });
 
 /**
- * What the status script of a database has printed. Its texts are safe to show, and its sentences have no full stop.
+ * The status line of a database: the JSON object that the recipe's status script printed on one node. Its texts are
+ * sanitised for display, and its sentences have no full stop.
  */
 export type Status = v.InferOutput<typeof schema>;
 
 /**
- * Parses the output of a status script: one JSON object, after any other lines. Null and an empty string count as
- * missing.
- * @returns `problem` continues "The status script…", and has no full stop. `isInvalid`: the JSON object is no status
+ * Parses the output of a status script: one JSON object, optionally preceded by other lines. Null and the empty string
+ * count as missing values.
+ * @returns the status, or a `problem` that continues "The status script…" and has no full stop. `isInvalid` means that
+ *   the JSON object is not a valid status
  */
 export function readStatusLine(
   output: string,
@@ -89,23 +92,25 @@ export function readStatusLine(
   const result = v.safeParse(schema, value, { abortEarly: true });
   return result.success
     ? { status: result.output }
-    : { problem: `printed an invalid line: ${explain(result.issues[0])}`, isInvalid: true };
+    : { problem: `printed an invalid line: ${describeIssue(result.issues[0])}`, isInvalid: true };
 }
 
-const ignored = {
+const ignoredByKind = {
   majority: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe'],
   leaderless: ['connected', 'needsFollowers', 'needsCandidates', 'failsafe', 'leader', 'passedOver'],
   primary: ['members', 'needed'],
 } as const;
 
-/** The fields of a status line that mean nothing for its kind of database, each in quotes. */
+/** Lists, each in quotes, the fields of a status line that have no meaning for its kind of database. */
 export const ignoredFields = (
   { kind, leaderless }: Pick<FileDatabase, 'kind' | 'leaderless'>,
   status: Status,
 ): readonly string[] =>
-  ignored[leaderless ? 'leaderless' : kind].filter((field) => status[field] !== undefined).map((field) => `"${field}"`);
+  ignoredByKind[leaderless ? 'leaderless' : kind]
+    .filter((field) => status[field] !== undefined)
+    .map((field) => `"${field}"`);
 
-function explain(issue: v.BaseIssue<unknown>): string {
+function describeIssue(issue: v.BaseIssue<unknown>): string {
   const path = `"${foreignText(v.getDotPath(issue) ?? '', 60)}"`;
   if (issue.type === 'record') return `${path} must be an object`;
   if (issue.type !== 'strict_object') return `${path} ${issue.message}`;

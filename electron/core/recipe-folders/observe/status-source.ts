@@ -4,24 +4,32 @@ import { PolledSource } from '../../observers/polled-source.ts';
 import type { Answer, StatusFailure } from './ask-status.ts';
 import type { Status } from './status-line.ts';
 
-/** Milliseconds between two questions. */
-const paces = { quick: 200, usual: 1000, calm: 2000 } as const;
+/**
+ * The polling intervals: `quick` right after a change, `usual` for a while afterwards, and `calm` when nothing is
+ * happening.
+ */
+const pollIntervalsMs = { quick: 200, usual: 1000, calm: 2000 } as const;
 
 /**
- * Milliseconds after a change. `open`: the pace stays quick for so long if the server neither leads nor follows yet.
+ * How long after a change each interval applies. Polling is `quick` at first, stays quick until `open` while the server
+ * neither leads nor follows, and becomes calm after `calm`.
  */
-const afterChange = { quick: 3000, open: 20_000, calm: 15_000 } as const;
+const afterChangeMs = { quick: 3000, open: 20_000, calm: 15_000 } as const;
 
+/** The clock, the query and the callbacks of a `StatusSource`. */
 export interface StatusOptions {
   readonly now: () => Millis;
-  /** @throws LabError if the node cannot be asked */
+  /** Runs the status script once. @throws LabError if the node cannot be reached */
   readonly ask: () => Promise<Answer>;
   readonly onClose: () => void;
-  /** From 0 to below 1: when in each round of a calm lab this node is asked. */
+  /**
+   * Returns this node's offset within each calm polling round, from 0 to below 1, so that the nodes are polled at
+   * different times.
+   */
   readonly turn: () => number;
   /**
-   * Called after each question. `roles`: what the others report has probably changed, too. `details`: only the rest is
-   * new.
+   * Called after each poll with what has changed. `roles`: the other nodes' reports have probably changed too.
+   * `details`: only other fields have changed.
    */
   readonly onAnswer: (news: 'roles' | 'details' | null) => void;
 }
@@ -29,22 +37,22 @@ export interface StatusOptions {
 const isWorking = (status: Status | null): boolean =>
   status?.role === 'leader' || (status?.role === 'follower' && status.connected !== false);
 
-/** The status script of one database in one node. */
+/** Polls the status script of one database in one node, more often after a change, and holds the latest result. */
 export class StatusSource extends PolledSource {
-  /** The last valid one. It is only the current one while the source `answers`. */
+  /** The last valid status. It is current only while `answers` is true. */
   status: Status | null = null;
-  /** Set while the script fails. */
+  /** Why the script fails, or null while it does not. */
   failure: StatusFailure | null = null;
   isMarked: boolean | null = null;
-  /** It has led or followed. */
+  /** Whether the server has ever been seen as a leader or a connected follower. */
   hasWorked = false;
-  /** When it last did, without any problem. */
+  /** When the server was last seen working without a warning or outage. */
   fineAt: Millis | null = null;
-  #roles: string | null = null;
+  #rolesJson: string | null = null;
   #changedAt: Millis;
   #isHurried = false;
-  #wasAskedAgain = false;
-  #took = 0;
+  #hasPolledOnceMore = false;
+  #lastDurationMs = 0;
 
   constructor(private readonly options: StatusOptions) {
     super(options.now);
@@ -52,7 +60,7 @@ export class StatusSource extends PolledSource {
     void this.poll();
   }
 
-  /** On a busy machine, the next answer can be in time. */
+  /** A timeout is not conclusive at first: on a busy machine, the next response may arrive in time. */
   override get settled(): boolean {
     return !this.asking && !(this.failure?.isLate === true && this.mayBeSlow);
   }
@@ -61,18 +69,19 @@ export class StatusSource extends PolledSource {
     return this.underWay;
   }
 
-  /** Asks at once, and more often for a while, because something has happened elsewhere. */
+  /** Polls at once, and more often for a while, because something has changed elsewhere in the lab. */
   wake(): void {
     this.#hurry();
     void this.poll();
   }
 
   /**
-   * A single look at a lab may need a second answer, and should not wait for the next round. Only the first call asks.
+   * Polls a second time at once, for a one-off inspection that needs two responses and should not wait for the next
+   * round. Only the first call has an effect.
    */
   askOnceMore(): void {
-    if (this.#wasAskedAgain) return;
-    this.#wasAskedAgain = true;
+    if (this.#hasPolledOnceMore) return;
+    this.#hasPolledOnceMore = true;
     void this.poll();
   }
 
@@ -85,16 +94,17 @@ export class StatusSource extends PolledSource {
     const { now, ask } = this.options;
     const startedAt = now();
     try {
-      const answer = await ask();
-      // A script that was ended or frozen with its node has not failed.
+      const response = await ask();
+      // Ignore the result if the source was closed: a script that was killed or frozen together with its node has not
+      // failed.
       if (!this.open) return;
-      this.isMarked = answer.isMarked ?? this.isMarked;
-      this.failure = 'failure' in answer ? answer.failure : null;
-      if ('status' in answer) {
-        this.status = answer.status;
-        this.hasWorked ||= isWorking(answer.status);
-        const { warning, outage } = answer.status;
-        if (isWorking(answer.status) && (warning ?? outage) === undefined) this.fineAt = startedAt;
+      this.isMarked = response.isMarked ?? this.isMarked;
+      this.failure = 'failure' in response ? response.failure : null;
+      if ('status' in response) {
+        this.status = response.status;
+        this.hasWorked ||= isWorking(response.status);
+        const { warning, outage } = response.status;
+        if (isWorking(response.status) && (warning ?? outage) === undefined) this.fineAt = startedAt;
         this.heard();
       } else this.silent();
     } catch (error) {
@@ -102,15 +112,15 @@ export class StatusSource extends PolledSource {
       this.failure = null;
       this.silent();
     } finally {
-      this.#took = now() - startedAt;
+      this.#lastDurationMs = now() - startedAt;
     }
   }
 
   protected asked(): void {
     const { answers, status, isMarked } = this;
     const roles = JSON.stringify([answers, isMarked, status?.role, status?.leader, status?.connected, status?.members]);
-    const haveChanged = this.#roles !== null && this.#roles !== roles;
-    this.#roles = roles;
+    const haveChanged = this.#rolesJson !== null && this.#rolesJson !== roles;
+    this.#rolesJson = roles;
     if (haveChanged) this.#hurry();
     const isNews = this.isNews(roles, status, this.failure);
     this.options.onAnswer(haveChanged ? 'roles' : isNews ? 'details' : null);
@@ -118,14 +128,18 @@ export class StatusSource extends PolledSource {
 
   protected pause(): number {
     const { now, turn } = this.options;
-    const since = now() - this.#changedAt;
-    const isOpen = !this.answers || !isWorking(this.status);
-    const isQuick = (this.#isHurried && since < afterChange.quick) || (isOpen && since < afterChange.open);
-    // On a busy machine, quick questions would slow down what they ask about.
-    if (isQuick) return Math.min(paces.usual, Math.max(paces.quick, 4 * this.#took));
-    if (isOpen || (this.#isHurried && since < afterChange.calm)) return paces.usual;
-    // The nodes take turns, and the first that reports a new leader wakes the others.
-    return Math.max(paces.usual, paces.calm - ((now() + Math.round(turn() * paces.calm)) % paces.calm));
+    const sinceChangeMs = now() - this.#changedAt;
+    const isNotWorking = !this.answers || !isWorking(this.status);
+    const isQuick =
+      (this.#isHurried && sinceChangeMs < afterChangeMs.quick) || (isNotWorking && sinceChangeMs < afterChangeMs.open);
+    // Scale with the script's duration: on a busy machine, quick polls would slow down the server that they observe.
+    if (isQuick) return Math.min(pollIntervalsMs.usual, Math.max(pollIntervalsMs.quick, 4 * this.#lastDurationMs));
+    if (isNotWorking || (this.#isHurried && sinceChangeMs < afterChangeMs.calm)) return pollIntervalsMs.usual;
+    // Stagger the nodes. The first one that reports a new leader wakes the others.
+    return Math.max(
+      pollIntervalsMs.usual,
+      pollIntervalsMs.calm - ((now() + Math.round(turn() * pollIntervalsMs.calm)) % pollIntervalsMs.calm),
+    );
   }
 
   #hurry(): void {

@@ -10,7 +10,7 @@ import { disagreement, remedies } from '../../observers/quorum-remedies.ts';
 import { delays, serverWarnings, type WarningFacts } from './server-warnings.ts';
 import { ignoredFields } from './status-line.ts';
 
-/** The warnings that only labs of recipe folders have. */
+/** The warning codes that only labs of recipe folders have, each with its description for the manual. */
 export const folderWarnings: WarningCodes = {
   'node/unfinished': 'A node has not run all steps of its recipe. Finishing the lab completes it.',
   'replica/learner': 'A member copies the data, but has no vote.',
@@ -23,6 +23,7 @@ export const folderWarnings: WarningCodes = {
   'status/warning': 'The status script reports another problem.',
 };
 
+/** Builds a warning for each node that has not run all the setup steps of its recipe. */
 export const nodeWarnings = (lab: string, unfinished: ReadonlySet<string>): readonly Warning[] =>
   [...unfinished].map((node) => ({
     code: 'node/unfinished',
@@ -32,44 +33,49 @@ export const nodeWarnings = (lab: string, unfinished: ReadonlySet<string>): read
     unfinished: true,
   }));
 
-/** All warnings about one database. */
-export function databaseWarnings(facts: WarningFacts, lastsAny: Lasts): readonly Warning[] {
+/**
+ * Lists all warnings about one database of a recipe folder's lab: about its quorum or primary, what its status scripts
+ * report, and each of its servers.
+ */
+export function databaseWarnings(facts: WarningFacts, hasPersistedInLab: Lasts): readonly Warning[] {
   const { view, reports } = facts;
-  const lasts: Lasts = (key, ms) => lastsAny(`${view.id} ${key}`, ms);
+  const hasPersisted: Lasts = (key, ms) => hasPersistedInLab(`${view.id} ${key}`, ms);
   return [
-    ...(hasVotes(view) ? [...voteWarnings(facts, lasts), ...disagreement(view, lasts)] : roleWarnings(facts, lasts)),
-    ...reportedWarnings(facts),
-    ...reports.flatMap((report) => serverWarnings(facts, report, lasts)),
-    ...ignoredWarnings(facts),
+    ...(hasVotes(view)
+      ? [...listQuorumWarnings(facts, hasPersisted), ...disagreement(view, hasPersisted)]
+      : listPrimaryWarnings(facts, hasPersisted)),
+    ...listReportedWarnings(facts),
+    ...reports.flatMap((report) => serverWarnings(facts, report, hasPersisted)),
+    ...listIgnoredFieldWarnings(facts),
   ].map((warning) => ({ ...warning, database: view.id }));
 }
 
-/** What it means that a database has no quorum. */
-function withoutQuorumWords({ file, view }: WarningFacts): string {
+/** Describes the consequence of a database having no quorum. */
+function describeQuorumLoss({ file, view }: WarningFacts): string {
   if (view.withoutQuorum === undefined) return 'Writes fail.';
   const alwaysFreezes = file.databases.some(({ id, withoutQuorum }) => id === view.id && withoutQuorum !== null);
   return `${alwaysFreezes ? '' : 'In failsafe mode, writes go on while every node responds. '}Nothing can be promoted.`;
 }
 
-function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
+function listQuorumWarnings(facts: WarningFacts, hasPersisted: Lasts): readonly Warning[] {
   const { lab, view, reports } = facts;
   const quorum = quorumOf(view);
   const { state, voters, answering, needed, members } = quorum;
   const { short } = view;
   const warnings: Warning[] = [];
-  if (state === 'lost' && lasts('lost', delays.role)) {
+  if (state === 'lost' && hasPersisted('lost', delays.role)) {
     const counted =
       view.traits.leaderless === true
         ? `${plural(answering, 'is', 'are')} in a group`
         : plural(answering, 'votes', 'vote');
     warnings.push({
       code: 'database/no-quorum',
-      message: `${short} has no quorum. ${answering} of ${voters} ${counted}, ${needed} are needed. ${withoutQuorumWords(facts)}`,
+      message: `${short} has no quorum. ${answering} of ${voters} ${counted}, ${needed} are needed. ${describeQuorumLoss(facts)}`,
       ...quorumAdvice(facts, remedies(view, quorum)),
     });
   }
   for (const node of new Set(members))
-    if (!reports.some(({ name }) => name === node) && lasts(`gone ${node}`, delays.server))
+    if (!reports.some(({ name }) => name === node) && hasPersisted(`gone ${node}`, delays.server))
       warnings.push({
         code: 'member/no-container',
         message: `${short} counts ${node} as a member, but its container is gone.`,
@@ -77,15 +83,15 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
         node,
         unfinished: true,
       });
-  const isWhole = reports.every(({ name, isMarked }) => isMarked === false || members.includes(name));
-  if (state !== 'unknown' && isWhole && voters > 0 && voters % 2 === 0 && needed === voters / 2 + 1)
+  const areAllNodesMembers = reports.every(({ name, isMarked }) => isMarked === false || members.includes(name));
+  if (state !== 'unknown' && areAllNodesMembers && voters > 0 && voters % 2 === 0 && needed === voters / 2 + 1)
     warnings.push({
       code: 'database/even-voters',
       message: `${short} has ${voters} voters and can lose ${voters / 2 - 1}, the same as with ${voters - 1}. An even number adds no fault tolerance.`,
       fix: 'Add a node, or remove one.',
     });
   const strict = reports.filter(({ answers, report }) => answers && report?.needed === voters).map(({ name }) => name);
-  if (isWhole && voters > 2 && strict[0] !== undefined)
+  if (areAllNodesMembers && voters > 2 && strict[0] !== undefined)
     warnings.push({
       code: 'lab/at-risk',
       message: `${short} on ${listed(strict)} needs all ${voters} votes.`,
@@ -96,23 +102,28 @@ function voteWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
 }
 
 /**
- * The recipe's repair of a lost quorum is for the newest copy.
- * @param returns how the missing voters come back; can be empty
+ * Builds the advice for a lost quorum. The recipe's repair action, if there is one, is offered for the node with the
+ * newest data.
+ * @param returnAdvice how to bring the missing voters back; can be empty
  */
-function quorumAdvice({ lab, file, view }: WarningFacts, returns: string): Advice {
+function quorumAdvice({ lab, file, view }: WarningFacts, returnAdvice: string): Advice {
   const action = file.actions.find(({ repairs }) => repairs === 'quorum');
-  const copies = view.replicas.filter(({ kind }) => kind !== 'none');
-  const running = copies.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
+  const replicas = view.replicas.filter(({ kind }) => kind !== 'none');
+  const running = replicas.filter(({ kind }) => !['gone', 'frozen', 'unknown'].includes(kind));
   const [newest] = running.toSorted((a, b) => (b.index ?? -1) - (a.index ?? -1));
-  if (action === undefined || newest === undefined) return returns === '' ? {} : { fix: returns };
+  if (action === undefined || newest === undefined) return returnAdvice === '' ? {} : { fix: returnAdvice };
   const remedy = { do: 'action', action: action.id, node: newest.node } as const;
-  const unknown = copies.filter(({ index }) => index === null).map(({ node }) => node);
+  const unknown = replicas.filter(({ index }) => index === null).map(({ node }) => node);
   if (unknown.length === 0) return advise(lab, `No copy is newer than that on ${newest.node}. ${action.title}`, remedy);
   const caution = `The position of ${listed(unknown)} is not known. Writes that ${newest.node} lacks would be lost.`;
-  return advise(lab, `${returns === '' ? '' : `${returns}. Otherwise: `}${action.title}`, { ...remedy, caution });
+  return advise(lab, `${returnAdvice === '' ? '' : `${returnAdvice}. Otherwise: `}${action.title}`, {
+    ...remedy,
+    caution,
+  });
 }
 
-function ignoredWarnings({ file, view, reports }: WarningFacts): readonly Warning[] {
+/** Warns if the status script prints fields that have no meaning for the kind of database. */
+function listIgnoredFieldWarnings({ file, view, reports }: WarningFacts): readonly Warning[] {
   const database = file.databases.find(({ id }) => id === view.id);
   const fields = new Set(reports.flatMap(({ report }) => (database && report ? ignoredFields(database, report) : [])));
   if (database === undefined || fields.size === 0) return [];
@@ -121,35 +132,41 @@ function ignoredWarnings({ file, view, reports }: WarningFacts): readonly Warnin
   return [{ code: 'status/ignored', message, fix: 'Remove that from the recipe, or change its kind.' }];
 }
 
-function roleWarnings({ lab, file, view, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
+/** Lists the warnings about a `primary` database that has several primaries, or no reachable one. */
+function listPrimaryWarnings({ lab, file, view, reports }: WarningFacts, hasPersisted: Lasts): readonly Warning[] {
   const { state, leaders } = quorumOf(view);
   const { short, promotedBy, replicas } = view;
   const words = copyWords(view);
-  if (state === 'split' && lasts('split', delays.role)) {
+  if (state === 'split' && hasPersisted('split', delays.role)) {
     const follow = file.actions.find(({ repairs }) => repairs === 'old primary')?.id;
-    // A manager may already have chosen a side, and then only lets the other one follow.
-    const named = leaders.filter((node) =>
+    // A failover manager may already have chosen a side. The losing primary then names the repair in its status, and
+    // only that node is offered.
+    const losers = leaders.filter((node) =>
       reports.some(({ name, report }) => name === node && report?.repair === follow),
     );
-    const ways =
+    const commands =
       follow === undefined
         ? []
-        : (named.length > 0 ? named : leaders).map((node) => quoted(lab, actionRemedy(follow, node)));
+        : (losers.length > 0 ? losers : leaders).map((node) => quoted(lab, actionRemedy(follow, node)));
     return [
       {
         code: 'database/split',
         message: `${short} is split: ${listed(leaders)} take writes.`,
-        fix: `Only the writes of one can be kept.${ways.length === 0 ? '' : ` Give up those of a node: ${ways.join(' or ')}`}`,
+        fix: `Only the writes of one can be kept.${commands.length === 0 ? '' : ` Give up those of a node: ${commands.join(' or ')}`}`,
       },
     ];
   }
-  if (state !== 'no-leader' || !lasts('none', delays.role)) return [];
+  if (state !== 'no-leader' || !hasPersisted('none', delays.role)) return [];
   const promote = file.databases.find(({ id }) => id === view.id)?.promote ?? null;
   const standbys = replicas.filter(({ kind, answers, cut }) => kind === 'standby' && answers && cut !== true);
-  const [heir] = standbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
+  const [candidate] = standbys.toSorted((a, b) => (b.index ?? 0) - (a.index ?? 0));
   const advice: Advice =
-    promote !== null && heir !== undefined
-      ? advise(lab, `Bring ${words.theActive} back, or promote a ${words.backup}`, actionRemedy(promote, heir.node))
+    promote !== null && candidate !== undefined
+      ? advise(
+          lab,
+          `Bring ${words.theActive} back, or promote a ${words.backup}`,
+          actionRemedy(promote, candidate.node),
+        )
       : promotedBy === undefined
         ? {}
         : { fix: `${promotedBy} has not promoted a ${words.backup} yet.` };
@@ -167,23 +184,26 @@ function roleWarnings({ lab, file, view, reports }: WarningFacts, lasts: Lasts):
   ];
 }
 
-/** The `outage` and `warning` of status lines. The same sentence from several nodes is one warning. */
-function reportedWarnings(facts: WarningFacts): readonly Warning[] {
+/**
+ * Turns the `outage` and `warning` fields of status lines into warnings. The same sentence from several nodes becomes
+ * one warning.
+ */
+function listReportedWarnings(facts: WarningFacts): readonly Warning[] {
   const { reports, diagnosis } = facts;
   return (['outage', 'warning'] as const).flatMap((field) => {
-    const telling = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
-    return [...new Set(telling.map(({ report }) => report?.[field]))].map((sentence): Warning => {
-      const same = telling.filter(({ report }) => report?.[field] === sentence);
+    const reporting = reports.filter(({ answers, report }) => answers && report?.[field] !== undefined);
+    return [...new Set(reporting.map(({ report }) => report?.[field]))].map((sentence): Warning => {
+      const same = reporting.filter(({ report }) => report?.[field] === sentence);
       const node = same[0]?.name ?? '';
-      const logged = diagnosis.known(facts.symptom(node));
-      const own = diagnosis.ofSentence(sentence ?? '', node);
-      // A line about something else is not quoted.
-      const known = own === null || own.fix === logged?.fix ? logged : own;
+      const fromLog = diagnosis.known(facts.symptom(node));
+      const fromSentence = diagnosis.ofSentence(sentence ?? '', node);
+      // Quote a log line only if it has the same cause as the reported sentence.
+      const knownAdvice = fromSentence === null || fromSentence.fix === fromLog?.fix ? fromLog : fromSentence;
       const repair = diagnosis.repair(same[0]?.report?.repair, node);
       return {
         code: `status/${field}`,
         message: `${listed(same.map(({ name }) => name))}: ${sentence}.`,
-        ...(own === null ? (repair ?? known) : known),
+        ...(fromSentence === null ? (repair ?? knownAdvice) : knownAdvice),
         ...(same.length === 1 ? { node } : {}),
       };
     });

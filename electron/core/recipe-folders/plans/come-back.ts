@@ -13,49 +13,52 @@ import { mainIn } from './members.ts';
 import { whileHeld } from './hold-writes.ts';
 
 /**
- * The steps of an action that `repairs: old primary`. Where a person promotes, a node that is away is woken for them,
- * and stays disconnected until it reports that it no longer leads.
- * @param planFor the action itself, and the guard in front of it
+ * Plans an action with `repairs: old primary`, which makes a former primary follow the new one. With manual failover, a
+ * node that is down is started for the action, but stays disconnected from the network until it reports that it is no
+ * longer a primary, so that no client can write to it.
+ * @param planFor returns the action's own steps, and the guard that precedes them
  */
 export function withComeback(
   file: RecipeFile,
-  asked: ActionRequest,
-  planFor: (asked: ActionRequest) => { readonly guard: readonly GuardStep[]; readonly steps: readonly Step[] },
+  request: ActionRequest,
+  planFor: (request: ActionRequest) => { readonly guard: readonly GuardStep[]; readonly steps: readonly Step[] },
 ): readonly Step[] {
-  const view = viewOf(asked);
-  const node = asked.node ?? '';
+  const view = viewOf(request);
+  const node = request.node ?? '';
   const { promote, service } = mainDatabase(file);
   const isStopped = service !== null && replicaOn(mainIn(file, view), node)?.kind === 'stopped';
-  const away = promote === null ? null : apart({ ...asked, node }, [mainIn(file, view)], { isDown: isStopped });
-  const running = away === null ? asked : { ...asked, view: awake(view, node) };
-  const { guard, steps } = planFor(running);
-  if (away === null) return whileHeld(file, running, [...guard, ...steps]);
-  const until = (id: string, title: string, isMet: (seen: LabView) => boolean): StepOf<'wait'> => ({
+  const isolatedStart =
+    promote === null ? null : apart({ ...request, node }, [mainIn(file, view)], { isDown: isStopped });
+  const runningRequest = isolatedStart === null ? request : { ...request, view: predictViewAfterStart(view, node) };
+  const { guard, steps } = planFor(runningRequest);
+  if (isolatedStart === null) return whileHeld(file, runningRequest, [...guard, ...steps]);
+  const waitUntil = (id: string, title: string, isMet: (current: LabView) => boolean): StepOf<'wait'> => ({
     kind: 'wait',
     id,
     title,
     timeout: 60_000,
-    unmet: (seen) => {
-      const replica = replicaOn(mainIn(file, seen), node);
-      return isMet(seen) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
+    unmet: (current) => {
+      const replica = replicaOn(mainIn(file, current), node);
+      return isMet(current) ? null : `${node}: ${replica?.status ?? replica?.role ?? 'no response yet'}`;
     },
     script: [],
   });
-  // The role of a node that was never seen running only shows once it is awake. A follower of the primary has nothing
-  // of its own.
+  // The role of a node that was never seen running is known only once it has started. If it turns out to follow the
+  // primary, it has no writes of its own, so the guard is skipped.
   let isFollower = false;
-  const tells = (seen: LabView) => {
-    const main = mainIn(file, seen);
-    const own = replicaOn(main, node);
-    isFollower = main !== undefined && own?.leads === false && tallyOf(main).leaders.includes(own.sync?.node ?? '');
-    return own?.role ?? '';
+  const tells = (current: LabView) => {
+    const main = mainIn(file, current);
+    const replica = replicaOn(main, node);
+    isFollower =
+      main !== undefined && replica?.leads === false && tallyOf(main).leaders.includes(replica.sync?.node ?? '');
+    return replica?.role ?? '';
   };
   const unlessFollower = (step: GuardStep): GuardStep => ({
     ...step,
     run: async (operator, task) => (isFollower ? `${node} was not a primary.` : step.run(operator, task)),
   });
   return [
-    ...away.wake,
+    ...isolatedStart.wake,
     ...(isStopped
       ? [
           commandsStep('service', `Start ${service}`, [[on(node, 'systemctl', 'start', service)]], {
@@ -65,24 +68,26 @@ export function withComeback(
         ]
       : []),
     {
-      ...until('awake', `Wait until the server of ${node} responds`, (seen) => responds(mainIn(file, seen), node)),
+      ...waitUntil('awake', `Wait until the server of ${node} responds`, (current) =>
+        responds(mainIn(file, current), node),
+      ),
       tells,
     },
-    ...whileHeld(file, running, [...guard.map(unlessFollower), ...steps]),
-    until(
+    ...whileHeld(file, runningRequest, [...guard.map(unlessFollower), ...steps]),
+    waitUntil(
       'demoted',
       `Wait until ${node} takes no writes`,
-      (seen) => replicaOn(mainIn(file, seen), node)?.leads === false,
+      (current) => replicaOn(mainIn(file, current), node)?.leads === false,
     ),
-    away.reconnect,
+    isolatedStart.reconnect,
   ];
 }
 
 /**
- * The lab as it is once the node runs, for the plan of the steps after that. Its servers count as primaries, since they
- * may be.
+ * Predicts the lab's view once the node is running, for planning the steps after its start. Its servers are assumed to
+ * be primaries, since they may be.
  */
-function awake(view: LabView, node: string): LabView {
+function predictViewAfterStart(view: LabView, node: string): LabView {
   const leading = { kind: 'active', answers: true, leads: true, cut: true } as const;
   return {
     ...view,

@@ -19,47 +19,52 @@ import { scriptOn } from '../run-script.ts';
 import { canStartEmpty, whyNotOnDisk } from './on-disk.ts';
 import { causeLine } from '../../../../shared/text/cause-line.ts';
 
-/** Seconds in which a follower has to get what its primary has. */
-const catchUp = 5;
+/** How long a follower has to catch up with its primary. */
+const catchUpSeconds = 5;
 
-/** The recipe's `canary.digest`. Undefined if it has none. */
+/**
+ * Returns a function that computes the checksum of a replica with the recipe's `canary.digest` script, or undefined if
+ * the recipe has none.
+ */
 export function digestOf({ canary }: RecipeFile): Digest | undefined {
   const { digest = null, user = null } = canary ?? {};
   if (digest === null) return undefined;
   return async (operator, node) => {
     const printed = await operator.read(scriptOn(node, digest, user));
-    // Otherwise a script that fails silently would make all copies look the same.
+    // Refuse empty output, or a script that fails silently would make all replicas look identical.
     if (printed === '') throw new LabError('source/unreadable', 'canary.digest has printed nothing.');
     return createHash('sha256').update(printed).digest('hex');
   };
 }
 
 /**
- * Compares the copies of a recipe folder by what its scripts say: their `index`, their digest, or a write of the
- * canary.
+ * Lets the data-loss guard compare the replicas of a recipe folder's databases, using what the recipe's scripts offer:
+ * the `index` of the status line, a digest, or a test write with the canary.
  */
 export class FolderCopies implements Copies {
   readonly startsEmpty?: NonNullable<Copies['startsEmpty']>;
   readonly givenUp?: NonNullable<Copies['givenUp']>;
   readonly isDiskUnknown?: true;
-  readonly #seconds: number;
+  readonly #catchUpSeconds: number;
 
-  /** @param trustsConnected a follower that is connected passes if the recipe has no way to compare it */
+  /**
+   * @param trustsConnected whether a connected follower counts as up to date if the recipe offers no way to compare it
+   */
   constructor(
     private readonly file: RecipeFile,
     private readonly lab: Lab,
     private readonly trustsConnected = false,
   ) {
-    this.#seconds = catchUp * (hasMachines(lab.request) ? 10 : 1);
+    this.#catchUpSeconds = catchUpSeconds * (hasMachines(lab.request) ? 10 : 1);
     if (canStartEmpty(file))
       this.startsEmpty = (operator, database, node) =>
-        whyNotOnDisk(operator, this.#described(database), database, node);
+        whyNotOnDisk(operator, this.#getDeclaration(database), database, node);
     else this.isDiskUnknown = true;
     if (file.databases.some(({ givenUp }) => givenUp !== null)) this.givenUp = this.#givenUp;
   }
 
   async #givenUp(operator: Operator, database: DatabaseView, node: string): Promise<string | null> {
-    const { givenUp: script, user } = this.#described(database);
+    const { givenUp: script, user } = this.#getDeclaration(database);
     if (script === null) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptOn(node, script, user));
     if (exitCode === 0) return foreignText(stdout.trim()) || null;
@@ -68,32 +73,32 @@ export class FolderCopies implements Copies {
 
   lacks(operator: Operator, pair: Pair): Promise<string | null> {
     const isPrimary = replicaOn(pair.database, pair.keeper)?.leads === true;
-    return isPrimary ? this.#primaryLacks(operator, pair) : this.#followerLacks(operator, pair);
+    return isPrimary ? this.#findMissingOnPrimary(operator, pair) : this.#findMissingOnFollower(operator, pair);
   }
 
   async unreplicated(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
-    const { unreplicated: script, user } = this.#described(database);
-    // A script needs its server. Erasing a copy that does not respond needs `force` anyway.
+    const { unreplicated: script, user } = this.#getDeclaration(database);
+    // The script needs a running server. Erasing a replica that does not respond needs `force` anyway.
     if (script === null || replicaOn(database, node)?.answers !== true) return null;
     const { exitCode, stdout, stderr } = await operator.attempt(scriptOn(node, script, user));
-    const all = stdout.split('\n').flatMap((line) => (line.trim() === '' ? [] : foreignText(line, 80)));
-    if (all.length === 0 && exitCode === 0) return null;
-    const some = all.length > 5 ? [...all.slice(0, 4), `${all.length - 4} more`] : all;
+    const items = stdout.split('\n').flatMap((line) => (line.trim() === '' ? [] : foreignText(line, 80)));
+    if (items.length === 0 && exitCode === 0) return null;
+    const shownItems = items.length > 5 ? [...items.slice(0, 4), `${items.length - 4} more`] : items;
     const what =
-      all.length === 0
+      items.length === 0
         ? `${node} may have data that is not replicated: ${foreignText(causeLine(stderr)) || `exit code ${exitCode}`}`
-        : `${node} has the only copy of ${listed(some)}`;
+        : `${node} has the only copy of ${listed(shownItems)}`;
     return { what, instead: 'Save it first, or store it so that it is replicated.' };
   }
 
   async isEmpty(operator: Operator, database: DatabaseView, node: string): Promise<boolean> {
-    const { empty, user } = this.#described(database);
+    const { empty, user } = this.#getDeclaration(database);
     return empty !== null && (await operator.attempt(scriptOn(node, empty, user))).exitCode === 0;
   }
 
   async unsaved(operator: Operator, database: DatabaseView, node: string): Promise<Loss | null> {
-    const users = [null, this.#described(database).user, ...this.file.services.map(({ user }) => user)];
-    const isSaved = await this.#testWrite(database)?.changesFile(operator, node, users);
+    const users = [null, this.#getDeclaration(database).user, ...this.file.services.map(({ user }) => user)];
+    const isSaved = await this.#createTestWrite(database)?.changesFile(operator, node, users);
     if (isSaved !== false) return null;
     return {
       what: `${database.short} on ${node} keeps its writes only in memory, so it would start again without any of them`,
@@ -101,61 +106,77 @@ export class FolderCopies implements Copies {
     };
   }
 
-  async #followerLacks(operator: Operator, pair: Pair): Promise<string | null> {
+  /** Describes the writes of `source` that the surviving follower may lack, or returns null if it has them all. */
+  async #findMissingOnFollower(operator: Operator, pair: Pair): Promise<string | null> {
     const { database, source, keeper } = pair;
     const follows = inSync(database).some(({ node }) => node === keeper);
-    const newest = await this.#index(operator, database, source);
-    if (newest !== null && follows) await this.#awaitIndex(operator, pair, newest);
-    const own = newest === null ? null : await this.#index(operator, database, keeper);
-    if (newest !== null && own !== null) return own >= newest ? null : this.#gap(pair, Math.max(0, own), newest);
-    const arrives = follows ? await this.#testWrite(database)?.reaches(operator, source, keeper, this.#seconds) : null;
+    const sourceIndex = await this.#queryIndex(operator, database, source);
+    if (sourceIndex !== null && follows) await this.#awaitIndex(operator, pair, sourceIndex);
+    const survivorIndex = sourceIndex === null ? null : await this.#queryIndex(operator, database, keeper);
+    if (sourceIndex !== null && survivorIndex !== null)
+      return survivorIndex >= sourceIndex ? null : this.#describeGap(pair, Math.max(0, survivorIndex), sourceIndex);
+    const arrives = follows
+      ? await this.#createTestWrite(database)?.reaches(operator, source, keeper, this.#catchUpSeconds)
+      : null;
     if (arrives === false)
-      return `${keeper} has not got a new write of ${source} within ${this.#seconds} s, and may lack any number of earlier ones`;
-    if (arrives === true || (follows && this.trustsConnected) || (await this.#areSame(operator, pair))) return null;
+      return `${keeper} has not got a new write of ${source} within ${this.#catchUpSeconds} s, and may lack any number of earlier ones`;
+    if (arrives === true || (follows && this.trustsConnected) || (await this.#haveSameDigest(operator, pair)))
+      return null;
     return `It is unknown which writes of ${source} are missing on ${keeper}, because the status of ${database.short} has no \`index\``;
   }
 
-  /** Indexes only compare within one term: after a promotion, the same number stands for other writes. */
-  async #primaryLacks(operator: Operator, pair: Pair): Promise<string | null> {
+  /**
+   * Describes the writes of `source` that the surviving primary may lack, or returns null if it has them all. Indexes
+   * are comparable only within one term: after a promotion, the same number stands for other writes.
+   */
+  async #findMissingOnPrimary(operator: Operator, pair: Pair): Promise<string | null> {
     const { database, source, keeper } = pair;
-    const [own, primary] = [replicaOn(database, source), replicaOn(database, keeper)];
-    const isSameTerm = own?.leads === false && own.term !== null && own.term === primary?.term;
-    if (isSameTerm && (own.index ?? Infinity) <= (primary.index ?? -1)) return null;
-    if (await this.#areSame(operator, pair)) return null;
-    const why = own?.leads === true ? `has taken writes of ${database.short}` : `does not replicate from ${keeper}`;
+    const [sourceReplica, primary] = [replicaOn(database, source), replicaOn(database, keeper)];
+    const isSameTerm =
+      sourceReplica?.leads === false && sourceReplica.term !== null && sourceReplica.term === primary?.term;
+    if (isSameTerm && (sourceReplica.index ?? Infinity) <= (primary.index ?? -1)) return null;
+    if (await this.#haveSameDigest(operator, pair)) return null;
+    const why =
+      sourceReplica?.leads === true ? `has taken writes of ${database.short}` : `does not replicate from ${keeper}`;
     return `${source} ${why}, and it is unknown how many of its writes ${keeper} lacks`;
   }
 
-  #gap({ database, source, keeper }: Pair, own: number, newest: number): string {
-    const amount = this.#described(database).indexCounts === 'bytes' ? logSize(newest - own) : String(newest - own);
-    return `${keeper} is ${amount} behind ${source} in ${database.short} (index ${own} of ${newest})`;
+  #describeGap({ database, source, keeper }: Pair, survivorIndex: number, sourceIndex: number): string {
+    const amount =
+      this.#getDeclaration(database).indexCounts === 'bytes'
+        ? logSize(sourceIndex - survivorIndex)
+        : String(sourceIndex - survivorIndex);
+    return `${keeper} is ${amount} behind ${source} in ${database.short} (index ${survivorIndex} of ${sourceIndex})`;
   }
 
-  /** Asked anew, because the nodes of a view were asked at different times. Null if the status has none. */
-  async #index(operator: Operator, database: DatabaseView, node: string): Promise<number | null> {
+  /**
+   * Queries a node's current index, because the nodes in a view were polled at different times. Returns null if its
+   * status has no index.
+   */
+  async #queryIndex(operator: Operator, database: DatabaseView, node: string): Promise<number | null> {
     if ((replicaOn(database, node)?.index ?? null) === null) return null;
-    const read = readStatusLine((await operator.attempt(on(node, 'node-status', database.id))).stdout);
-    return 'status' in read ? (read.status.index ?? null) : null;
+    const parsed = readStatusLine((await operator.attempt(on(node, 'node-status', database.id))).stdout);
+    return 'status' in parsed ? (parsed.status.index ?? null) : null;
   }
 
   async #awaitIndex(operator: Operator, { database, keeper }: Pair, index: number): Promise<void> {
-    const has = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
+    const hasReachedIndex = `node-status ${database.id} | sed -n '/^\\s*{/,$p' | jq -en 'input.index >= ${index}' >/dev/null`;
     await operator.attempt(
-      on(keeper, 'timeout', String(this.#seconds), 'sh', '-c', `until ${has}; do sleep 0.2; done`),
+      on(keeper, 'timeout', String(this.#catchUpSeconds), 'sh', '-c', `until ${hasReachedIndex}; do sleep 0.2; done`),
     );
   }
 
-  async #areSame(operator: Operator, { database, source, keeper }: Pair): Promise<boolean> {
+  async #haveSameDigest(operator: Operator, { database, source, keeper }: Pair): Promise<boolean> {
     const digest = database.id === this.file.canary?.database ? digestOf(this.file) : undefined;
     return digest !== undefined && (await hasOnlyTestRows(digest, operator, { source, keeper }, null)) === true;
   }
 
-  #testWrite({ id }: DatabaseView): TestWrite | undefined {
+  #createTestWrite({ id }: DatabaseView): TestWrite | undefined {
     const { canary } = this.file;
     return canary?.database === id ? new TestWrite(canary, this.lab) : undefined;
   }
 
-  #described({ id }: DatabaseView): FileDatabase {
+  #getDeclaration({ id }: DatabaseView): FileDatabase {
     const database = this.file.databases.find((one) => one.id === id);
     if (database === undefined) throw new LabError('internal', `The recipe has no database ${id}.`);
     return database;

@@ -6,7 +6,7 @@ import { valuesOfNodes } from '../run-script.ts';
 import { FileSteps } from './file-steps.ts';
 import { membersIn } from './members.ts';
 
-/** What `quorate data` does with the key `data`. */
+/** Implements saving and loading data (`quorate data`) for a recipe folder, with the scripts under its key `data`. */
 export function dataOf(file: RecipeFile, { switch: steps, user, programs, ...scripts }: FileData): RecipeData {
   const switchOver = (lab: Lab) => {
     const members = membersIn(file, lab.view);

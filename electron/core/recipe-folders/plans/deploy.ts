@@ -15,9 +15,10 @@ import { discardSteps, leaveSettings } from './remove.ts';
 import { joinedStep } from './waits.ts';
 
 /**
- * Deploys a lab, or finishes one. Without a marked node, the founders go on where they were: they remember the steps
- * that have succeeded, and nothing is erased. Otherwise the cluster exists, and each node without the mark leaves it,
- * is created anew, and joins.
+ * Plans the deploy of a lab from a recipe folder, or the completion of an interrupted one. A node gets a marker file
+ * once it has run all its steps. If no node has the marker, the founders resume where they stopped: they remember which
+ * steps have succeeded, and nothing is erased. Otherwise the cluster exists, and each node without the marker leaves
+ * it, is recreated, and joins again.
  * @param image see `Recipe.image`
  * @throws LabError 'input/invalid' if that could lose data, or cannot make a node a member
  */
@@ -25,58 +26,64 @@ export function deploySteps(file: RecipeFile, lab: Lab, image: string): readonly
   const { request, subnets, found, view } = lab;
   const nodes = requestedNodes(request, found);
   const hasRun = (node: string) => found.nodes.some((one) => one.node === node && one.state !== 'created');
-  // A node that does not say whether it has the mark counts as marked, so that it is never erased.
-  const open = nodes.filter((node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished));
+  // A node that does not report whether it has the marker counts as marked, so that it is never erased.
+  const unfinishedNodes = nodes.filter(
+    (node) => !hasRun(node) || view?.nodes.some((one) => one.name === node && one.unfinished),
+  );
   const start = imageAndNetworkSteps(request, subnets, image, nodeKind(file, lab));
-  const plan = new Growth(file, lab);
-  if (!forms(request)) return [...start, plan.start(nodes), ...plan.prepare(nodes, founding(nodes))];
-  // Without `join`, a node can only be a founder. Those without the mark have run all steps, or are about to.
-  if (open.length === nodes.length || (open.length > 0 && file.join.length === 0)) {
+  const plan = new NodeSetupPlanner(file, lab);
+  if (!forms(request)) return [...start, plan.start(nodes), ...plan.prepare(nodes, getFoundingMembers(nodes))];
+  // Without `join`, every node is a founder, so unmarked nodes resume `bootstrap`. If others are marked, they have run
+  // all steps, or are about to.
+  if (unfinishedNodes.length === nodes.length || (unfinishedNodes.length > 0 && file.join.length === 0)) {
     const founders = file.founders === 'all' ? nodes : nodes.slice(0, 1);
     return [
       ...start,
       plan.start(nodes),
-      ...plan.prepare(nodes, founding(nodes)),
+      ...plan.prepare(nodes, getFoundingMembers(nodes)),
       ...plan.bootstrap(founders),
-      ...plan.join(nodes.slice(founders.length), founding(founders)),
+      ...plan.join(nodes.slice(founders.length), getFoundingMembers(founders)),
     ];
   }
-  refuseRemoved(lab, open);
-  // Nodes join one after the other, so only the first of them can have begun without leaving a trace.
-  const begun = open.filter((node, index) => hasRun(node) && (index === 0 || hasTrace(view, node)));
+  refuseRemoved(lab, unfinishedNodes);
+  // Nodes join one after the other, so only the first unfinished one can have begun without leaving a trace.
+  const partlyJoined = unfinishedNodes.filter((node, index) => hasRun(node) && (index === 0 || hasTrace(view, node)));
   const members = membersIn(file, view);
-  const { before, after } = discardSteps(file, lab, begun);
+  const { before, after } = discardSteps(file, lab, partlyJoined);
   return [
     ...start,
     ...before,
-    { ...plan.start(nodes), replaces: begun },
+    { ...plan.start(nodes), replaces: partlyJoined },
     ...after,
-    ...plan.prepare(open, { ...members, all: nodes }),
-    ...plan.join(open, members),
+    ...plan.prepare(unfinishedNodes, { ...members, all: nodes }),
+    ...plan.join(unfinishedNodes, members),
     joinedStep('healthy', nodes, {
       before: null,
       size: nodes.length,
-      old: nodes.filter((node) => !open.includes(node)),
+      old: nodes.filter((node) => !unfinishedNodes.includes(node)),
     }),
   ];
 }
 
-/** @throws LabError 'input/invalid' if the cluster cannot take a member now */
+/**
+ * Plans adding a node to a lab from a recipe folder.
+ * @throws LabError 'input/invalid' if the cluster cannot accept a member now
+ */
 export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string }): readonly Step[] {
   const { node, found, view } = lab;
-  const plan = new Growth(file, lab);
+  const plan = new NodeSetupPlanner(file, lab);
   if (!forms(lab.request)) {
     const all = [...new Set([...found.nodes.map((one) => one.node), node])].toSorted();
-    return [plan.start([node]), ...plan.prepare([node], founding(all))];
+    return [plan.start([node]), ...plan.prepare([node], getFoundingMembers(all))];
   }
-  // The node exists if this is a retry.
+  // If this is a retry, the node already exists.
   const hasRun = found.nodes.some((one) => one.node === node && one.state !== 'created');
-  const own = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
-  if (own !== undefined && own.unfinished !== true)
+  const existingNode = hasRun ? view?.nodes.find(({ name }) => name === node) : undefined;
+  if (existingNode !== undefined && existingNode.unfinished !== true)
     return [joinedStep(`joined:${node}`, [node], { before: view, size: found.nodes.length })];
   refuseUnfinished(lab, node);
   const members = membersIn(file, view);
-  const replaces = own === undefined ? [] : [node];
+  const replaces = existingNode === undefined ? [] : [node];
   const { before, after } = discardSteps(file, lab, replaces);
   const checks = file.join.filter(({ check }) => check);
   return [
@@ -89,17 +96,21 @@ export function addSteps(file: RecipeFile, lab: Lab & { readonly node: string })
   ];
 }
 
-/** Whether a node may have a copy, or is listed by another one. */
+/** Whether a node shows any sign of having joined: it may have a replica, or another node lists it. */
 const hasTrace = (view: LabView | null, node: string): boolean =>
   (view?.databases ?? [])
     .flatMap(({ replicas }) => replicas)
     .some((one) => (one.node === node && one.kind !== 'none') || one.servers.some((server) => server.node === node));
 
-/** Until there is a cluster, the first node counts as its leader. */
-const founding = (nodes: readonly string[]): Members => ({ all: nodes, usable: nodes, leader: nodes[0] ?? null });
+/** Returns the members of a cluster that is being founded. Until it exists, the first node counts as its leader. */
+const getFoundingMembers = (nodes: readonly string[]): Members => ({
+  all: nodes,
+  usable: nodes,
+  leader: nodes[0] ?? null,
+});
 
-function refuseRemoved({ request, view }: Lab, open: readonly string[]): void {
-  const removed = view?.nodes.find(({ name, outside }) => outside === true && !open.includes(name));
+function refuseRemoved({ request, view }: Lab, unfinishedNodes: readonly string[]): void {
+  const removed = view?.nodes.find(({ name, outside }) => outside === true && !unfinishedNodes.includes(name));
   if (removed === undefined) return;
   throw new LabError('input/invalid', `${removed.name} was a member, and cannot join again with its old data.`, {
     field: 'lab',
@@ -107,8 +118,8 @@ function refuseRemoved({ request, view }: Lab, open: readonly string[]): void {
   });
 }
 
-/** The parts of one plan that adds nodes. */
-class Growth {
+/** Builds the phases of one plan that adds nodes: start, prepare, bootstrap and join. */
+class NodeSetupPlanner {
   readonly #steps: FileSteps;
 
   constructor(
@@ -133,30 +144,34 @@ class Growth {
   bootstrap(nodes: readonly string[]): readonly Step[] {
     const { bootstrap: steps } = this.file;
     return [
-      ...this.#steps.branch().of({ id: 'bootstrap', steps, nodes, members: founding(nodes), once: 'bootstrap' }),
+      ...this.#steps
+        .branch()
+        .of({ id: 'bootstrap', steps, nodes, members: getFoundingMembers(nodes), once: 'bootstrap' }),
       markStep('mark', nodes),
       joinedStep('formed', nodes, { before: null, size: nodes.length }),
     ];
   }
 
   /**
-   * One node after the other.
-   * @param leavesOnUndo the other members stay after a cancel, so these have to leave properly
+   * Builds the steps that join these nodes to the cluster, one after the other.
+   * @param leavesOnUndo whether an undo runs the recipe's `leave` steps, which is needed if the other members remain
+   *   after a cancellation
    */
   join(nodes: readonly string[], before: Members, leavesOnUndo = false): readonly Step[] {
     return nodes.flatMap((node, index) => {
       const joined = nodes.slice(0, index + 1);
       const members = joined.reduce(withMember, before);
       const id = `join:${node}`;
-      const [first, ...rest] = this.#steps
+      const [first, ...laterSteps] = this.#steps
         .branch()
         .of({ id, steps: this.file.join.filter(({ check }) => !check), nodes: [node], members, label: node });
       const undo = leavesOnUndo ? [unmark(node), ...this.commands('leave', node, members)] : [];
-      // Of the members that were there before, only those that work are waited for.
+      // In an existing lab, wait for the new nodes only. Earlier members are waited for only if they were working
+      // before.
       const waitedFor = this.lab.view === null ? members.all : joined;
       return [
         ...(first === undefined ? [] : [leavesOnUndo ? { ...first, undo, nothingToUndo: () => false } : first]),
-        ...rest,
+        ...laterSteps,
         markStep(`mark:${node}`, [node]),
         {
           ...joinedStep(`joined:${node}`, waitedFor, { before: this.lab.view, size: members.all.length }),
@@ -166,7 +181,7 @@ class Growth {
     });
   }
 
-  /** For an undo. */
+  /** Returns the recipe's `leave` or `forget` steps as a flat list of commands, for an undo. */
   commands(id: 'leave' | 'forget', node: string, members: Members): readonly NodeCommand[] {
     const steps = new FileSteps(this.lab).of({
       id,

@@ -10,103 +10,122 @@ import { addressOf, mentions } from '../run-script.ts';
 import { stepValues, type Members } from './members.ts';
 import { causeLine } from '../../../../shared/text/cause-line.ts';
 
-/** One list of steps in a recipe, and the nodes that it is run for. */
+/**
+ * One list of steps from a `recipe.yaml` (such as `join`, or those of an action), and the nodes for which it is to be
+ * run.
+ */
 export interface Part {
-  /** The start of the ids of its steps, unique in the plan, e.g. `join:node-2`. */
+  /** The prefix of the ids of the planned steps, unique in the plan, e.g. `join:node-2`. */
   readonly id: string;
   readonly steps: readonly FileStep[];
-  /** The nodes in question. Each step runs for all of them in parallel. */
+  /** The nodes that the steps are about. Each step runs for all of them in parallel. */
   readonly nodes: readonly string[];
   readonly members: Members;
-  /** After the title of each step, e.g. `node-2`. */
+  /** A text appended to the title of each step, e.g. `node-2`. */
   readonly label?: string;
-  /** Those of an action. */
+  /** The settings of an action, which its steps get as variables. */
   readonly settings?: Readonly<Record<string, Setting>>;
-  /** The steps on the nodes in question are left out. */
+  /** Set if the nodes in `nodes` are down or gone. Steps that would run on them are omitted. */
   readonly isAway?: boolean;
   /**
-   * `prepare`, `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A step of
-   * `bootstrap` on another node than the one in question runs once for all founders.
+   * For `prepare` and `bootstrap`: the nodes remember each step that has succeeded, and do not run it again. A
+   * `bootstrap` step that does not have `on: node` runs once for all founders.
    */
   readonly once?: 'prepare' | 'bootstrap';
-  /** They change the primary. A cancel waits for their end, since they may have stopped the writes. */
+  /**
+   * Set if the steps perform a switchover. A cancellation then waits for their end, since they may have stopped writes.
+   */
   readonly handsOver?: boolean;
-  /** The leader is only known while the plan runs, under the names in {@link laterLeader}. */
+  /**
+   * Set if the leader is known only while the plan runs. It is then read from the captured values in
+   * {@link leaderCaptureNames}.
+   */
   readonly isLeaderLater?: boolean;
 }
 
-/** The names of the values that a wait captures for {@link Part.isLeaderLater}. */
+/** The names under which an earlier wait captures the new leader, for {@link StepListRequest.isLeaderLater}. */
 export const laterLeader = { leader: 'new-leader', leaderAddress: 'new-leader-address' } as const;
 
-/** Plans the steps of a recipe. It knows what earlier ones have saved, so each plan needs its own. */
+/**
+ * Converts the steps of a `recipe.yaml` to plan steps that run their scripts in nodes. It tracks the values that
+ * earlier steps save, so each plan needs its own instance.
+ */
 export class FileSteps {
-  /** For each variable, the name of its capture by the node in question. */
+  /** For each saved variable, a function that returns the name of its captured value for a given node. */
   #saved = new Map<string, (node: string) => string>();
 
   constructor(private readonly lab: Pick<Lab, 'request' | 'subnets'>) {}
 
-  /** For steps that get what was saved so far, and keep their own values to themselves. */
+  /**
+   * Returns a copy for steps that get the values saved so far, but whose own saved values must not reach other steps.
+   */
   branch(): FileSteps {
     const branch = new FileSteps(this.lab);
     branch.#saved = new Map(this.#saved);
     return branch;
   }
 
-  /** @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none */
-  of(part: Part): readonly StepOf<'commands'>[] {
-    return part.steps.flatMap((step, index) => {
-      const [first = ''] = part.nodes;
-      const isShared = part.once === 'bootstrap' && step.on !== 'node';
-      const nodes = isShared ? [first] : part.nodes;
-      const nameFor = (node: string) => `${step.save ?? ''}:${isShared ? first : node}`;
+  /**
+   * Plans one list of steps.
+   * @throws LabError 'input/invalid' if a step needs a member or a leader, and there is none
+   */
+  of(request: Part): readonly StepOf<'commands'>[] {
+    return request.steps.flatMap((step, index) => {
+      const [first = ''] = request.nodes;
+      const isShared = request.once === 'bootstrap' && step.on !== 'node';
+      const nodes = isShared ? [first] : request.nodes;
+      const getCaptureName = (node: string) => `${step.save ?? ''}:${isShared ? first : node}`;
       const chains = nodes.map((node) =>
-        placesOf(step, node, part).map((place): NodeCommand => {
-          const isOnce = part.once === 'bootstrap' || (part.once === 'prepare' && place === node);
+        listTargetNodes(step, node, request).map((target): NodeCommand => {
+          const isOnce = request.once === 'bootstrap' || (request.once === 'prepare' && target === node);
           return {
-            node: place,
-            ...(step.on === 'leader' && part.isLeaderLater === true ? { nodeFrom: laterLeader.leader } : {}),
-            environment: this.#variables(step, part, node, place),
-            words: this.#words(step, isOnce ? `${part.once}-${index + 1}` : null),
+            node: target,
+            ...(step.on === 'leader' && request.isLeaderLater === true ? { nodeFrom: laterLeader.leader } : {}),
+            environment: this.#buildEnvironment(step, request, node, target),
+            words: this.#buildArgv(step, isOnce ? `${request.once}-${index + 1}` : null),
             stdin: [step.run],
             ...(step.save === null
               ? {}
-              : { capture: { name: nameFor(node), secret: isSecret(step.save, ''), foreign: true } }),
+              : { capture: { name: getCaptureName(node), secret: isSecret(step.save, ''), foreign: true } }),
           };
         }),
       );
-      if (step.save !== null) this.#saved.set(step.save, nameFor);
+      if (step.save !== null) this.#saved.set(step.save, getCaptureName);
       if (chains.flat().length === 0) return [];
-      const title = part.label === undefined ? step.title : `${step.title} (${part.label})`;
-      return commandsStep(`${part.id}:${index + 1}`, title, chains, {
+      const title = request.label === undefined ? step.title : `${step.title} (${request.label})`;
+      return commandsStep(`${request.id}:${index + 1}`, title, chains, {
         timeout: step.timeout * 1000,
         ...(step.check && { isCheck: true }),
-        // If the step fails, its own script has to put things back.
-        ...(part.handsOver === true && !step.check
+        // If the step fails, its own script is responsible for rolling back.
+        ...(request.handsOver === true && !step.check
           ? { noWayBack: { mustFinish: true, hadNoEffect: on(first, 'true') } }
           : {}),
-        explain: (output, { node }, timedOut) => explain(step, output, node, timedOut),
+        explain: (output, { node }, timedOut) => explainFailure(step, output, node, timedOut),
       });
     });
   }
 
-  /** Only the values that the script names, so that the history is short and still shows all that it got. */
-  #variables({ run }: FileStep, part: Part, node: string, place: string): Record<string, Word> {
-    const later = Object.entries(part.isLeaderLater === true ? laterLeader : {});
+  /**
+   * Returns the environment of a step. It has only the variables that the script mentions, so that the history is short
+   * and still shows everything that the script got.
+   */
+  #buildEnvironment({ run }: FileStep, request: Part, node: string, target: string): Record<string, Word> {
+    const later = Object.entries(request.isLeaderLater === true ? laterLeader : {});
     const values: readonly (readonly [string, Word])[] = [
-      ...Object.entries(stepValues(part.members, this.lab)),
+      ...Object.entries(stepValues(request.members, this.lab)),
       ...later.map(([name, captured]) => [name, { captured }] as const),
-      ...Object.entries(part.settings ?? {}).map(([name, value]) => [name, String(value)] as const),
-      ...[...this.#saved].map(([name, nameFor]) => [name, { captured: nameFor(node) }] as const),
+      ...Object.entries(request.settings ?? {}).map(([name, value]) => [name, String(value)] as const),
+      ...[...this.#saved].map(([name, getCaptureName]) => [name, { captured: getCaptureName(node) }] as const),
     ];
     return {
-      ...(place === node ? {} : { node, address: addressOf(node, this.lab.subnets) }),
+      ...(target === node ? {} : { node, address: addressOf(node, this.lab.subnets) }),
       ...Object.fromEntries(values.filter(([name]) => mentions(run, name))),
     };
   }
 
-  /** See `resources/images/node/root/usr/local/bin/run-script`. */
-  #words({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
-    // Emulated machines are slow, and their engine gives a step more time.
+  /** Builds the argv of `run-script`; see `resources/images/node/root/usr/local/bin/run-script`. */
+  #buildArgv({ user, retry, timeout, save }: FileStep, once: string | null): readonly string[] {
+    // Emulated virtual machines are slow. Their engine gives a step more time, so extend the retries as well.
     const seconds = hasMachines(this.lab.request) ? timeout * 10 : timeout;
     return [
       'run-script',
@@ -118,18 +137,19 @@ export class FileSteps {
   }
 }
 
-function placesOf(
+/** Resolves the `on` of a step to the nodes in which its script runs, when it is run for `node`. */
+function listTargetNodes(
   { on, title }: FileStep,
   node: string,
   { members, isAway, once, isLeaderLater }: Part,
 ): readonly string[] {
   const others = members.usable.filter((one) => one !== node);
-  const own = isAway === true ? [] : [node];
-  if (on === 'node') return own;
-  if (on === 'others' || on === 'all') return [...others, ...(on === 'all' ? own : [])].toSorted();
-  const peer = once === 'bootstrap' ? node : (others[0] ?? own[0]);
-  const place = on === 'peer' || isLeaderLater === true ? peer : members.leader;
-  if (typeof place === 'string') return [place];
+  const self = isAway === true ? [] : [node];
+  if (on === 'node') return self;
+  if (on === 'others' || on === 'all') return [...others, ...(on === 'all' ? self : [])].toSorted();
+  const peer = once === 'bootstrap' ? node : (others[0] ?? self[0]);
+  const target = on === 'peer' || isLeaderLater === true ? peer : members.leader;
+  if (typeof target === 'string') return [target];
   const missing = on === 'peer' ? 'a running member' : 'a leader';
   throw new LabError('input/invalid', `The step "${title}" needs ${missing}, and there is none.`, {
     field: 'node',
@@ -137,9 +157,12 @@ function placesOf(
   });
 }
 
-function explain({ title, timeout, check }: FileStep, output: string, node: string, timedOut: boolean) {
-  const last = foreignText(causeLine(output));
-  if (check && !timedOut && last !== '') return { message: `Refused by the check on ${node}: ${last}` };
+/** Builds the message for a failed step, with the line of its output that best explains the failure. */
+function explainFailure({ title, timeout, check }: FileStep, output: string, node: string, timedOut: boolean) {
+  const reason = foreignText(causeLine(output));
+  if (check && !timedOut && reason !== '') return { message: `Refused by the check on ${node}: ${reason}` };
   const what = timedOut ? `did not end within ${timeout} s` : 'failed';
-  return { message: `The step "${title}" ${what} on ${node}${last === '' ? ', and printed nothing.' : `: ${last}`}` };
+  return {
+    message: `The step "${title}" ${what} on ${node}${reason === '' ? ', and printed nothing.' : `: ${reason}`}`,
+  };
 }

@@ -13,60 +13,68 @@ import { FolderCopies } from './copies.ts';
 import { canStartLose } from './on-disk.ts';
 import { isOnlyPrimary, type Removal } from './refusals.ts';
 
-/** The guard in front of an action of the recipe. */
-export function actionGuard(file: RecipeFile, action: FileAction, asked: ActionRequest): readonly GuardStep[] {
+/** Builds the steps that check an action of a recipe folder for data loss before it runs. */
+export function actionGuard(file: RecipeFile, action: FileAction, request: ActionRequest): readonly GuardStep[] {
   const isUnknown = effectOf(file, action) === 'unknown';
-  const changes = viewOf(asked).databases.flatMap((database) => changesOf(file, action, asked, database));
-  const chosen = action.settings.filter(({ key, default: usual }) => (asked.settings[key] ?? usual) !== usual);
-  const settings = Object.fromEntries(chosen.map(({ key, default: usual }) => [key, asked.settings[key] ?? usual]));
-  const unsaid = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
+  const changes = viewOf(request).databases.flatMap((database) => listChanges(file, action, request, database));
+  const changedSettings = action.settings.filter(
+    ({ key, default: defaultValue }) => (request.settings[key] ?? defaultValue) !== defaultValue,
+  );
+  const settings = Object.fromEntries(
+    changedSettings.map(({ key, default: defaultValue }) => [key, request.settings[key] ?? defaultValue]),
+  );
+  const unknownEffectAdvice = `The recipe does not say what "${action.id}" does to the copies (\`effect\`), so it may promote or replace one. Repair the replication first.`;
   return guardSteps('guard', {
     changes,
-    copies: new FolderCopies(file, asked, isUnknown),
-    consent: consentTo(action.id, asked, settings),
-    ...(isUnknown ? { instead: unsaid } : {}),
+    copies: new FolderCopies(file, request, isUnknown),
+    consent: consentTo(action.id, request, settings),
+    ...(isUnknown ? { instead: unknownEffectAdvice } : {}),
   });
 }
 
-function changesOf(
+/** Translates an action's declared effect into the changes to one database that the guard has to check. */
+function listChanges(
   file: RecipeFile,
   action: FileAction,
-  asked: ActionRequest,
+  request: ActionRequest,
   database: DatabaseView,
 ): readonly Change[] {
-  const { node, view } = asked;
+  const { node, view } = request;
   const effect = effectOf(file, action);
   const erasing = node === null ? [] : [{ does: 'erase', database, node } as const];
   if (effect === 'replaces node') return erasing;
   if (effect === 'none' || hasVotes(database)) return [];
   if (effect === 'promotes any') return [{ does: 'promote', database }];
-  const named =
+  const promoteThisNode =
     node === null ? [] : [{ does: 'promote', database, heir: node, except: beyondCut(view, node) } as const];
   if (effect === 'promotes node') {
     const promoted = file.databases.filter(({ promote }) => promote === action.id);
-    return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? named : [];
+    return promoted.length === 0 || promoted.some(({ id }) => id === database.id) ? promoteThisNode : [];
   }
   const { leaders } = tallyOf(database);
-  // The manager chooses which side is erased.
-  const sides = (leaders.length > 1 ? leaders : []).map((one) => ({ does: 'erase', database, node: one }) as const);
-  if (effect === 'ends split') return sides;
-  // Without a primary, it is more likely the repair than a promotion, unless it admits a loss.
+  // The failover manager chooses which side of a split brain is erased, so check both.
+  const eraseEitherSide = (leaders.length > 1 ? leaders : []).map(
+    (one) => ({ does: 'erase', database, node: one }) as const,
+  );
+  if (effect === 'ends split') return eraseEitherSide;
+  // The effect is unknown. Without a primary the action is more likely a repair than a promotion, unless it declares
+  // that it loses data.
   if (leaders.length === 0 && action.loses === null) return [];
-  return [{ does: 'promote', database, afterFaults: true }, ...sides];
+  return [{ does: 'promote', database, afterFaults: true }, ...eraseEitherSide];
 }
 
-/** The guard in front of an action that starts the servers of its node that are down. */
-export function startGuard(file: RecipeFile, action: string, asked: ActionRequest): readonly Step[] {
-  const { node } = asked;
+/** Builds the steps that check for data loss before an action starts those servers of its node that are down. */
+export function startGuard(file: RecipeFile, action: string, request: ActionRequest): readonly Step[] {
+  const { node } = request;
   if (node === null || !canStartLose(file)) return [];
-  const changes = viewOf(asked)
+  const changes = viewOf(request)
     .databases.filter((database) => !hasVotes(database) && !responds(database, node))
     .map((database): Change => ({ does: 'start', database, node }));
-  const guarded = { changes, copies: new FolderCopies(file, asked), consent: consentTo(action, asked) };
+  const guarded = { changes, copies: new FolderCopies(file, request), consent: consentTo(action, request) };
   return guardSteps('guard-start', guarded, `Check that ${node} starts with its writes`);
 }
 
-/** The guard in front of removing or replacing a node, for these of its databases. */
+/** Builds the steps that check these databases for data loss before a node is removed or replaced. */
 export function removalGuard(file: RecipeFile, lab: Removal, databases: readonly DatabaseView[]): readonly Step[] {
   const { node } = lab;
   const isNew = !viewOf(lab).nodes.some(({ name, unfinished }) => name === node && unfinished !== true);

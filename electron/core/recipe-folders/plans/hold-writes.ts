@@ -8,7 +8,10 @@ import { mainDatabase, type RecipeFile } from '../format/recipe-file.ts';
 import { scriptOn } from '../run-script.ts';
 import { mainIn } from './members.ts';
 
-/** The recipe's `holdWrites` and `releaseWrites` as commands. Undefined if it has none. */
+/**
+ * Returns a function that gives the recipe's `holdWrites` and `releaseWrites` scripts as commands for a node, or
+ * undefined if the recipe has none.
+ */
 export function holdOf(file: RecipeFile): ByHand['holdWrites'] {
   const { holdWrites, releaseWrites, user } = mainDatabase(file);
   if (holdWrites === null || releaseWrites === null) return undefined;
@@ -16,23 +19,24 @@ export function holdOf(file: RecipeFile): ByHand['holdWrites'] {
 }
 
 /**
- * Whether a person promotes, and the recipe cannot stop the writes of the old primary. A manager demotes it by itself.
+ * Whether the recipe has manual failover but cannot stop the old primary from accepting writes. With a failover manager
+ * that is not needed, since the manager demotes it.
  */
 export const lacksHold = (file: RecipeFile): boolean =>
   mainDatabase(file).promote !== null && holdOf(file) === undefined;
 
-/** What users are told before such an old primary follows the new one. */
+/** The caution shown before an old primary whose writes cannot be held is made to follow the new one. */
 export const stopClientsFirst = (node: string): string =>
   `Stop all clients first. The recipe has no \`holdWrites\`, so a write that reaches ${node} after the comparison is erased.`;
 
 /**
- * Puts a hold around the steps that compare and erase the copy of an old primary, so that no write arrives between
- * them.
+ * Wraps the steps that compare and erase the replica of an old primary in a hold on its writes, so that no write
+ * arrives between the comparison and the erasure.
  */
-export function whileHeld(file: RecipeFile, asked: ActionRequest, steps: readonly Step[]): readonly Step[] {
-  const node = asked.node ?? '';
-  const own = replicaOn(mainIn(file, viewOf(asked)), node);
-  const commands = own?.answers === true && own.leads === true ? holdOf(file)?.(node) : undefined;
+export function whileHeld(file: RecipeFile, request: ActionRequest, steps: readonly Step[]): readonly Step[] {
+  const node = request.node ?? '';
+  const replica = replicaOn(mainIn(file, viewOf(request)), node);
+  const commands = replica?.answers === true && replica.leads === true ? holdOf(file)?.(node) : undefined;
   if (commands === undefined) return steps;
   const { hold, release } = commands;
   return [

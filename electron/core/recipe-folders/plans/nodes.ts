@@ -6,7 +6,7 @@ import type { NodeCommand, StepOf } from '../../steps/step.ts';
 import type { RecipeFile, Script } from '../format/recipe-file.ts';
 import { network } from '../run-script.ts';
 
-/** A setting of every recipe folder. */
+/** The setting `form`, which Quorate adds to every recipe folder. */
 export const formParameter: Parameter = {
   key: 'form',
   title: 'Form the cluster',
@@ -15,18 +15,22 @@ export const formParameter: Parameter = {
   default: true,
 };
 
+/** Whether a deploy request asks for the nodes to be formed into a cluster. */
 export const forms = ({ settings }: LabRequest): boolean => settings[formParameter.key] !== false;
 
-/** The containers of a lab. All scripts and terminals get its settings from their environment. */
+/**
+ * Describes the containers of a lab from a recipe folder. All scripts and terminals get the lab's settings from the
+ * container's environment.
+ */
 export function nodeKind(file: RecipeFile, { request, image }: Lab): NodeKind {
   const settings = file.settings.map(
-    ({ key, default: usual }) => [key, String(request.settings[key] ?? usual)] as const,
+    ({ key, default: defaultValue }) => [key, String(request.settings[key] ?? defaultValue)] as const,
   );
   return {
     image,
     networks: [network],
     needs: file.needs.map(({ need }) => need),
-    // Threads count, too, and up to ten clients of a drill wait at the same time.
+    // The process limit must be generous: threads count too, and up to ten clients of a drill wait at the same time.
     pids: 1024,
     environment: ({ node, address }) => ({
       ...Object.fromEntries(settings),
@@ -37,7 +41,10 @@ export function nodeKind(file: RecipeFile, { request, image }: Lab): NodeKind {
   };
 }
 
-/** It can be repeated: a service that is enabled stays so. */
+/**
+ * The step that installs the recipe's services and status scripts in nodes. It is idempotent: a service that is enabled
+ * stays enabled.
+ */
 export function installStep({ services, databases }: RecipeFile, nodes: readonly string[]): StepOf<'commands'> {
   const chains = nodes.map((node) => {
     const add = (program: string, name: string, user: string | null, script: Script): NodeCommand => ({
@@ -52,8 +59,10 @@ export function installStep({ services, databases }: RecipeFile, nodes: readonly
   return commandsStep('install', 'Install the services and status scripts', chains, { asNodesStart: true });
 }
 
-/** The file in a node whose steps have all run. `finish` never erases such a node. */
+/** The marker file of a node that has run all its setup steps. `quorate finish` never erases such a node. */
 export const markFile = '/var/lib/quorate/member';
 
+/** The command that creates a node's marker file. */
 export const mark = (node: string): NodeCommand => on(node, 'touch', markFile);
+/** The command that removes a node's marker file. */
 export const unmark = (node: string): NodeCommand => on(node, 'rm', '-f', markFile);

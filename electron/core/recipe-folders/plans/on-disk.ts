@@ -3,17 +3,17 @@ import { fileIfReadable } from '../../recipes/losses.ts';
 import type { Operator } from '../../steps/step.ts';
 import type { FileDatabase, RecipeFile } from '../format/recipe-file.ts';
 
-/** Whether a recipe says that a server of it can start without its writes. */
+/** Whether a recipe declares (with `onDisk`) that one of its servers can start without its data. */
 export const canStartEmpty = ({ databases }: RecipeFile): boolean => databases.some(({ onDisk }) => onDisk !== null);
 
-/** Whether a recipe knows any way in which the start of a server loses writes. */
+/** Whether a recipe declares any way in which starting a server can lose writes. */
 export const canStartLose = (file: RecipeFile): boolean =>
   canStartEmpty(file) || file.databases.some(({ givenUp }) => givenUp !== null);
 
 /**
- * Why the server of a node would start without its writes, by the recipe's `onDisk`. Null if it would not. Not every
- * engine can read a stopped node, so the first other copy that can be read stands in for it: a recipe sets them up
- * alike.
+ * Checks the files in the recipe's `onDisk`, and returns why a node's server would start without its data, or null if
+ * it would not. Not every engine can read the files of a stopped node, so the first other replica whose files can be
+ * read stands in for it: a recipe configures them all alike.
  */
 export async function whyNotOnDisk(
   operator: Operator,
@@ -23,23 +23,26 @@ export async function whyNotOnDisk(
 ): Promise<string | null> {
   const others = replicas.filter((one) => one.node !== node && one.answers && one.kind !== 'none');
   for (const [path, line] of onDisk ?? [])
-    for (const one of [node, ...others.map((other) => other.node)]) {
-      const text = await fileIfReadable(operator, one, path);
+    for (const sourceNode of [node, ...others.map((other) => other.node)]) {
+      const text = await fileIfReadable(operator, sourceNode, path);
       if (text === undefined) continue;
-      if (text !== null && isSet(text, line)) break;
-      const file = one === node ? path : `${path} on ${one}`;
+      if (text !== null && hasSetting(text, line)) break;
+      const file = sourceNode === node ? path : `${path} on ${sourceNode}`;
       return `${short} on ${node} does not have its writes on disk (${file} ${text === null ? 'is missing' : `does not say "${line}"`})`;
     }
   return null;
 }
 
-/** Of several lines with the same setting, the last one counts. */
-function isSet(text: string, line: string): boolean {
-  const wordsOf = (one: string) => one.trim().split(/\s+/);
-  const wanted = wordsOf(line);
+/**
+ * Whether a configuration file has a line that begins with the words of `line`. Of several lines with the same first
+ * word, the last one counts.
+ */
+function hasSetting(text: string, line: string): boolean {
+  const splitWords = (one: string) => one.trim().split(/\s+/);
+  const expected = splitWords(line);
   const last = text
     .split('\n')
-    .map(wordsOf)
-    .findLast(([key]) => key === wanted[0]);
-  return wanted.every((word, at) => last?.[at] === word);
+    .map(splitWords)
+    .findLast(([key]) => key === expected[0]);
+  return expected.every((word, index) => last?.[index] === word);
 }

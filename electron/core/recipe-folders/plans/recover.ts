@@ -10,46 +10,52 @@ import { mainDatabase, type FileRecovery, type RecipeFile } from '../format/reci
 import { FolderCopies } from './copies.ts';
 import { FileSteps } from './file-steps.ts';
 
-/** The action of the key `recoverQuorum`. */
+/**
+ * Builds the action `recover-quorum` from the key `recoverQuorum` of a recipe folder. It rebuilds the cluster from one
+ * surviving node.
+ */
 export function recoveryOf(file: RecipeFile, { steps, log }: FileRecovery): RecipeAction {
   const main = mainDatabase(file);
   return recoverQuorum({
     byFiles: [],
-    // What a manager stores is about the old members.
+    // A failover manager's store describes the old members, so it is recreated instead of recovered.
     madeAgain: file.databases.flatMap(({ promotedBy }) => promotedBy?.needs ?? []),
-    copies: (asked) => (main.kind === 'majority' ? logCopies(main.id, log) : new FolderCopies(file, asked)),
-    steps: (asked) => {
-      const nodes = [asked.node];
-      return new FileSteps(asked).of({
+    copies: (request) => (main.kind === 'majority' ? createLogComparer(main.id, log) : new FolderCopies(file, request)),
+    steps: (request) => {
+      const nodes = [request.node];
+      return new FileSteps(request).of({
         id: 'recover',
         steps,
         nodes,
-        members: { all: nodes, usable: nodes, leader: asked.node },
+        members: { all: nodes, usable: nodes, leader: request.node },
       });
     },
   });
 }
 
-/** Only what the survivor has applied counts as kept: a product may discard the rest of its log. */
-const logCopies = (id: string, log: FileRecovery['log']): Copies => ({
+/**
+ * Creates a comparer that checks a lost node's log for writes beyond the survivor's index. Only what the survivor has
+ * applied counts as preserved, since a product may discard the rest of its log.
+ */
+const createLogComparer = (id: string, log: FileRecovery['log']): Copies => ({
   lacks: async (operator, { database, source, keeper }) => {
-    const unknown = `It is not known whether ${source} has writes of ${database.short} that ${keeper} lacks`;
-    const own = replicaOn(database, keeper)?.index ?? null;
-    if (log === null || database.id !== id) return unknown;
-    if (own === null) return `${unknown}, since ${keeper} does not tell its position`;
+    const unknownText = `It is not known whether ${source} has writes of ${database.short} that ${keeper} lacks`;
+    const survivorIndex = replicaOn(database, keeper)?.index ?? null;
+    if (log === null || database.id !== id) return unknownText;
+    if (survivorIndex === null) return `${unknownText}, since ${keeper} does not tell its position`;
     const files = await ifReadable(operator.folder(source, log.folder));
     if (files === null) return null;
-    if (files === undefined) return `${unknown}, since its log cannot be read`;
+    if (files === undefined) return `${unknownText}, since its log cannot be read`;
     const archive = gzipSync(await packTar([...files].map(([path, content]) => ({ path, content, mode: 0o600 }))), {
       level: 1,
     });
     const { exitCode, stdout } = await operator.attempt(
       withFolder(keeper, { script: log.lastWrite }, `log-of-${source}.tar.gz`, archive),
     );
-    if (exitCode !== 0 || !/^\d+$/.test(stdout.trim())) return `${unknown}, since its log cannot be read`;
-    const last = Number(stdout);
-    return last <= own
+    if (exitCode !== 0 || !/^\d+$/.test(stdout.trim())) return `${unknownText}, since its log cannot be read`;
+    const lastWriteIndex = Number(stdout);
+    return lastWriteIndex <= survivorIndex
       ? null
-      : `${source} has writes of ${database.short} up to index ${last}, and ${keeper} only up to ${own}`;
+      : `${source} has writes of ${database.short} up to index ${lastWriteIndex}, and ${keeper} only up to ${survivorIndex}`;
   },
 });
