@@ -99,6 +99,7 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
       help: { do: 'finish-restore', title: words.run.finishRestore },
     };
 
+  // A challenge hides the lab's status, so the row must not reveal it either.
   if (lab.concealed === true)
     return { ...base, mark: 'todo', group: runningCount > 0 ? 'running' : 'stopped', headline: verdictOf(lab, 0).text };
   if (lab.warnings[0]?.code === 'proof/interrupted') return { ...base, ...incompleteContent(lab) };
@@ -115,8 +116,12 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
   const down = describeDownNodes(lab);
   if (runningCount > 0 && severity === 'danger')
     return { ...observed, ...needsAttention, mark: 'danger', tone: 'danger', help };
-  const isKnown = quorums.some(({ state }) => state !== 'unknown');
-  if (lab.state === 'incomplete' && (lab.nodes.some(({ state }) => state === 'created') || (down === null && !isKnown)))
+  // Whether the quorum of any database is known. If none is, only the states of the nodes can be reported.
+  const isQuorumKnown = quorums.some(({ state }) => state !== 'unknown');
+  if (
+    lab.state === 'incomplete' &&
+    (lab.nodes.some(({ state }) => state === 'created') || (down === null && !isQuorumKnown))
+  )
     return { ...base, ...incompleteContent(lab) };
   if (runningCount === 0 && down !== null && down.isAtRest) {
     const start: Help = { do: 'start-all', title: words.row.start };
@@ -129,18 +134,19 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
       help: start,
     };
   }
+  // Some nodes are down: the headline names them, and the verdict moves to the note.
   if (down !== null) {
-    const isUnknown = lab.nodes.every(({ state }) => state === 'unreachable');
-    const note = isKnown
+    const areAllUnreachable = lab.nodes.every(({ state }) => state === 'unreachable');
+    const note = isQuorumKnown
       ? verdict.text.replace(/(?<!…)$/, '.')
-      : isUnknown
+      : areAllUnreachable
         ? words.row.mayRun
         : words.row.others(runningCount, total);
-    const isFine = isKnown && verdict.mark === 'ok';
+    const isFine = isQuorumKnown && verdict.mark === 'ok';
     return {
       ...base,
       ...(isFine ? { mark: 'ok', group: 'running' } : needsAttention),
-      isObserved: isKnown,
+      isObserved: isQuorumKnown,
       headline: down.headline,
       note,
       help,
@@ -149,18 +155,20 @@ function selectContent(lab: LabSummary, facts: RowFacts): RowContent {
   if (severity === 'warn' && remedy?.do === 'finish') return { ...base, ...incompleteContent(lab) };
   if (databases.length > 0 && databases.every(hasNoCopies))
     return { ...base, mark: 'todo', group: 'running', headline: verdict.text };
-  const unknown = isWatched
+  // All nodes are running. Without a usable observation, a watched row is still checking, and any other is unknown.
+  const unobserved = isWatched
     ? ({ ...base, mark: 'run', group: 'running', headline: words.row.checking } as const)
     : ({ ...base, mark: 'todo', group: 'running', headline: words.row.unknown } as const);
   if (databases.length === 0) {
     const [warning] = lab.warnings;
-    if (warning !== undefined) return { ...unknown, mark: 'warn', headline: words.row.unknown, note: warning.message };
-    return { ...unknown, note: isWatched ? '' : words.row.neverChecked };
+    if (warning !== undefined)
+      return { ...unobserved, mark: 'warn', headline: words.row.unknown, note: warning.message };
+    return { ...unobserved, note: isWatched ? '' : words.row.neverChecked };
   }
-  if (!isKnown) return { ...unknown, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
+  if (!isQuorumKnown) return { ...unobserved, note: isWatched ? words.row.noResponseYet : words.row.noResponse };
   if (severity === 'warn') return { ...observed, ...needsAttention, help };
   // The verdict is still waiting for responses, but they will not arrive while the lab is not watched.
-  if (verdict.mark === 'run' && !isWatched) return { ...unknown, note: words.row.noResponse };
+  if (verdict.mark === 'run' && !isWatched) return { ...unobserved, note: words.row.noResponse };
   return { ...observed, mark: verdict.mark, group: 'running' };
 }
 

@@ -29,6 +29,7 @@ export function whole(word: string, text: string): Match | null {
 
 const isWordCharacter = (character: string): boolean => /[\p{L}\p{N}]/u.test(character);
 
+/** Finds the best occurrence of the word. One that starts inside another word needs at least three letters. */
 function matchSubstring(word: string, text: string): Match | null {
   let best: Match | null = null;
   for (let at = text.indexOf(word); at >= 0; at = text.indexOf(word, at + 1)) {
@@ -40,6 +41,7 @@ function matchSubstring(word: string, text: string): Match | null {
   return best;
 }
 
+/** Matches the word as some letters of one word, beginning with its first, or as the initials of the text. */
 function matchAbbreviation(word: string, text: string): Match | null {
   const parts = [...text.matchAll(/\S+/g)];
   for (const { 0: part, index } of parts) {

@@ -64,6 +64,7 @@ export function defaultOf([first]: readonly Found[], lab: string | null): number
 const isOfOtherLab = (action: Action, lab: string | null): boolean =>
   lab !== null && action.lab !== undefined && action.lab !== lab;
 
+/** Returns the best match of one search word in an entry: in its title, group or keywords, or through a synonym. */
 function bestMatch(word: string, { title, group, also = '' }: Action): Match | null {
   const synonymScores = synonyms.flatMap(([typed, words]) => {
     const isWhole = typed.includes(word);

@@ -26,9 +26,14 @@ export function buildPage(markdown: string): BuiltPage {
   return { title, listed: listContentsGroups(tags), sections: listSections(tags), json: JSON.stringify(pieces) };
 }
 
+/** Lists the elements in the first cell of each table row. */
 const inFirstCells = (tags: readonly Tag[]): readonly Tag[] =>
   tagsIn(tags.flatMap(({ tag, children }) => (tag === 'tr' ? children.slice(0, 1) : [])));
 
+/**
+ * Reads the table of contents. A row whose first cell is bold starts a group, and rows whose first cell is empty add
+ * their links to it. Any other row ends the group.
+ */
 function listContentsGroups(tags: readonly Tag[]): readonly Listed[] {
   const groups: { title: string; urls: string[] }[] = [];
   let urls: string[] | undefined;
@@ -41,6 +46,7 @@ function listContentsGroups(tags: readonly Tag[]): readonly Listed[] {
   return groups;
 }
 
+/** Splits a page at its headings, and collects the search keywords of each section from its tables. */
 function listSections(tags: readonly Tag[]): readonly Section[] {
   const starts = tags.flatMap((tag, at) =>
     tag.anchor === undefined ? [] : [{ heading: getText(tag), anchor: tag.anchor, at }],
@@ -57,6 +63,7 @@ export const tagsIn = (pieces: readonly Piece[]): readonly Tag[] =>
 
 const getText = (piece: Piece): string => (typeof piece === 'string' ? piece : piece.children.map(getText).join(''));
 
+/** Converts a node of the Markdown syntax tree to HTML elements and texts. */
 function convertNode(node: Nodes): readonly Piece[] {
   const convertChildren = () => ('children' in node ? node.children.flatMap(convertNode) : []);
   switch (node.type) {
