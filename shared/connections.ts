@@ -3,18 +3,24 @@ import type { LabConnection, LabView } from './model/lab.ts';
 import { isFor, type Connection } from './model/recipe.ts';
 
 /**
- * The database whose leader serves a port. Each database of a lab can have another leader. Null if that is not clear,
- * or it has none.
+ * Returns the database whose leader serves a port. Each database of a lab can have another leader. Null if that is not
+ * clear, or the database is leaderless.
  */
-function ledDatabase(databases: readonly DatabaseView[], port: number): DatabaseView | null {
-  const found = databases.length === 1 ? databases[0] : databases.find(({ ports }) => ports?.clients === port);
-  return found === undefined || found.traits.leaderless === true ? null : found;
+function findLeaderDatabase(databases: readonly DatabaseView[], port: number): DatabaseView | null {
+  const database = databases.length === 1 ? databases[0] : databases.find(({ ports }) => ports?.clients === port);
+  return database === undefined || database.traits.leaderless === true ? null : database;
 }
 
-/** Not the same port, since the user may run that server, too. Nor one below 1024, which needs root. */
+/**
+ * Chooses the local port to forward from. It differs from the server's, since the user may run that server, too, and a
+ * port below 1024 needs root.
+ */
 const localPort = (port: number): number => (port + 10_000 > 65_535 ? port : port + 10_000);
 
-/** The ways to connect to a lab as it is now. There are none while no member runs. */
+/**
+ * Fills in a recipe's connection templates: the commands with which a user connects to the lab from their computer.
+ * There are none while no member runs.
+ */
 export function connectionsOf(
   connections: readonly Connection[],
   { name: lab, request, nodes, databases }: Pick<LabView, 'name' | 'request' | 'nodes' | 'databases'>,
@@ -26,16 +32,16 @@ export function connectionsOf(
   if (node === undefined) return [];
   return connections
     .filter((connection) => isFor(connection, request.settings))
-    .map(({ title, port: given, commands }) => {
-      const port = typeof given === 'number' ? given : Number(request.settings[given]);
+    .map(({ title, port: portOrSetting, commands }) => {
+      const port = typeof portOrSetting === 'number' ? portOrSetting : Number(request.settings[portOrSetting]);
       // None of these values needs quotes.
       const values: Readonly<Record<string, string>> = { lab, node, port: String(localPort(port)) };
       const fill = (line: string) =>
         line.replaceAll(
           /\$(?:(lab|node|port)\b|\{(lab|node|port)\})/g,
-          (all, plain?: string, braced?: string) => values[plain ?? braced ?? ''] ?? all,
+          (match, plain?: string, braced?: string) => values[plain ?? braced ?? ''] ?? match,
         );
-      const target = ledDatabase(databases, port) === null ? node : 'leader';
+      const target = findLeaderDatabase(databases, port) === null ? node : 'leader';
       return {
         title,
         port,

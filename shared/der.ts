@@ -1,4 +1,7 @@
-/** Writes the parts of DER (ITU-T X.690) that X.509 certificates need. Node can make keys, but no certificates. */
+/**
+ * The ASN.1 tags for the subset of DER (ITU-T X.690) that X.509 certificates need. Node can generate keys, but no
+ * certificates, so this file encodes them.
+ */
 
 export const tag = {
   boolean: 0x01,
@@ -18,13 +21,13 @@ export const tag = {
   implicit: (n: number) => 0x80 + n,
 } as const;
 
-/** One element: tag, definite length, contents. */
+/** Encodes one DER element: tag, definite length, contents. */
 export function der(type: number, ...contents: readonly Uint8Array[]): Uint8Array {
   const body = contents.flatMap((part) => [...part]);
-  return Uint8Array.from([type, ...lengthOf(body.length), ...body]);
+  return Uint8Array.from([type, ...encodeLength(body.length), ...body]);
 }
 
-function lengthOf(length: number): readonly number[] {
+function encodeLength(length: number): readonly number[] {
   if (length < 0x80) return [length];
   const bytes: number[] = [];
   for (let rest = length; rest > 0; rest = Math.floor(rest / 256)) bytes.unshift(rest % 256);
@@ -35,7 +38,7 @@ export function sequence(...contents: readonly Uint8Array[]): Uint8Array {
   return der(tag.sequence, ...contents);
 }
 
-/** @param dotted e.g. `2.5.4.3` */
+/** Encodes an object identifier. @param dotted e.g. `2.5.4.3` */
 export function oid(dotted: string): Uint8Array {
   const [first = 0, second = 0, ...rest] = dotted.split('.').map(Number);
   const bytes = [first * 40 + second];
@@ -48,23 +51,24 @@ export function oid(dotted: string): Uint8Array {
 }
 
 /**
- * @param magnitude unsigned, big-endian. Leading zeros are removed, because DER needs the shortest form, and
- * OpenSSL rejects others
+ * Encodes an unsigned integer.
+ * @param magnitude big-endian. Leading zeros are removed, because DER needs the shortest form, and OpenSSL rejects
+ *   others
  */
 export function unsigned(magnitude: Uint8Array): Uint8Array {
   const first = magnitude.findIndex((byte) => byte !== 0);
   const significant = first === -1 ? new Uint8Array(0) : magnitude.subarray(first);
-  // The first bit is the sign.
+  // The first bit is the sign, so a leading zero byte keeps the number positive.
   const isPadded = (significant[0] ?? 0x80) >= 0x80;
   return der(tag.integer, new Uint8Array(isPadded ? 1 : 0), significant);
 }
 
-/** @param unused number of unused bits in the last byte */
+/** Encodes a bit string. @param unused number of unused bits in the last byte */
 export function bitString(bytes: Uint8Array, unused = 0): Uint8Array {
   return der(tag.bitString, Uint8Array.from([unused]), bytes);
 }
 
-/** RFC 5280 section 4.1.2.5: UTCTime up to 2049, GeneralizedTime after. */
+/** Encodes a time as RFC 5280 section 4.1.2.5 requires: UTCTime up to 2049, GeneralizedTime after. */
 export function time(at: Date): Uint8Array {
   const digits = at.toISOString().replace(/[-:T]|\.\d+/g, '');
   const ascii = Uint8Array.from(digits, (digit) => digit.charCodeAt(0));

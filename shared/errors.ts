@@ -28,21 +28,24 @@ export type ErrorCode =
   | 'cancelled' // the user cancelled it, or answered a question with no
   | 'internal'; // an unexpected error, usually a bug in Quorate
 
-/** Tells apart errors with the same code, for code that has to. Unlike codes, reasons are not a promise to scripts. */
+/**
+ * Distinguishes errors with the same code, for Quorate's own use. Unlike codes, reasons are not a stable interface for
+ * scripts.
+ */
 export type ErrorReason =
   | 'no-listener' // nobody listens on a socket
-  | 'no-response' // the time limit has passed without a response
+  | 'no-response' // the request has timed out
   | 'other-certificate' // the server has another certificate than the client expects
   | 'loses-data' // the guard has refused it, and `force` would accept the loss
   | 'open-password-file' // the client ignores its password, since others can read it
   | 'no-password' // the client has no password to log in with
-  | 'empty-file' // a file of the user has no text
+  | 'empty-file' // a user's file is empty
   | 'no-machines'; // the lab needs virtual machines, and would not get them
 
-/** The `field` of an error about an action of a recipe. Scripts know it by this word. */
+/** The `field` of an error about an action of a recipe. Scripts rely on this value. */
 export const actionField = 'flow';
 
-/** A place in a text. Both numbers count from 1. */
+/** A position in a text. Both numbers count from 1. */
 export interface TextPosition {
   readonly line: number;
   readonly column: number;
@@ -55,17 +58,17 @@ export interface WireError {
   readonly message: string;
   /** How to fix it. Commands to copy are in backticks. */
   readonly fix?: string;
-  /** Tells it apart from others with its code. */
+  /** Distinguishes the error from others with the same code. */
   readonly reason?: ErrorReason;
-  /** A value for `field` that would do, which a form can enter. `fix` names it. */
+  /** A valid value for `field`, which a form can fill in. `fix` names it. */
   readonly suggestion?: string;
   /** The invalid input, e.g. `nodes`, or `line 4: nodes` for a lab file. */
   readonly field?: string;
-  /** Where the mistake is, if the input is a text with several lines, e.g. a preseed or a lab file. */
+  /** Where the error is, if the input is a text with several lines, e.g. a preseed or a lab file. */
   readonly at?: TextPosition;
   /** The output of the program or the error of the engine, with masked secrets. */
   readonly detail?: string;
-  /** The other errors, if several inputs were wrong. Each has another `field`, or another place in it. */
+  /** The other errors, if several inputs were wrong. Each has another `field`, or another position in it. */
   readonly others?: readonly WireError[];
   /** With `input/unapproved`: the hash for `recipe.look` and `recipe.approve`. */
   readonly recipeVersion?: string;
@@ -112,7 +115,7 @@ export class LabError extends Error {
   }
 }
 
-/** The fix that is one other value, for {@link LabErrorOptions}. */
+/** Builds the {@link LabErrorOptions} for an error whose fix is to use another value. */
 export const suggesting = (value: string | number): { readonly fix: string; readonly suggestion: string } => ({
   fix: `Use ${value}`,
   suggestion: String(value),

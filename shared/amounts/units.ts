@@ -1,4 +1,4 @@
-/** What amounts can measure, with the units that people write for it. */
+/** A kind of quantity (duration, size, rate, percentage), with the units that people write for it. */
 export interface Measure {
   /** Follows "must be", e.g. `a duration`. */
   readonly what: string;
@@ -9,10 +9,10 @@ export interface Measure {
   /** Whether several parts add up, as in `1m30s`. */
   readonly hasSums: boolean;
   /**
-   * How many of the smallest unit a unit is. Undefined if it is not one of these.
-   * @param within the unit of the result
+   * Returns a unit's size as a multiple of the smallest unit. Undefined if it is no unit of this quantity.
+   * @param resultUnit the unit that the amount is converted to
    */
-  factorOf(unit: string, within: string): number | undefined;
+  factorOf(unit: string, resultUnit: string): number | undefined;
 }
 
 const microseconds: readonly (readonly [spellings: string, factor: number])[] = [
@@ -36,19 +36,19 @@ const duration: Measure = {
   factorOf: (unit) => durationUnits.find(([spellings]) => spellings.test(unit))?.[1],
 };
 
-const powerOf = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
+const getPrefixPower = (prefix: string) => (prefix === '' ? 0 : 'kmgt'.indexOf(prefix.toLowerCase()) + 1);
 
 const size: Measure = {
   what: 'a size',
   units: ['B', 'kB', 'MB', 'GB', 'TB', 'KiB', 'MiB', 'GiB', 'TiB'],
   pattern: '[kKmMgGtT]i?[bB]?|[bB]|bytes?',
   hasSums: false,
-  factorOf(unit, within) {
+  factorOf(unit, resultUnit) {
     const parts = /^(?:([kmgt])(i?)b?|b|bytes?)$/i.exec(unit);
     if (parts === null) return undefined;
     const [, prefix = '', binary = ''] = parts;
-    // Memory is counted in MiB, and there `1G` and `1GB` are 1024 of them, as for `docker run --memory`.
-    return (binary !== '' || /i/i.test(within) ? 1024 : 1000) ** powerOf(prefix);
+    // If the result is in a binary unit, as memory is, `1G` and `1GB` mean 1024 MiB, as for `docker run --memory`.
+    return (binary !== '' || /i/i.test(resultUnit) ? 1024 : 1000) ** getPrefixPower(prefix);
   },
 };
 
@@ -60,8 +60,8 @@ const rate: Measure = {
   factorOf(unit) {
     const [, prefix = '', rest = ''] = /^([kmg]?)(.*)$/is.exec(unit) ?? [];
     const isBits = (prefix !== '' && rest === '') || /^bits?(?:\/s)?$/i.test(rest) || /^b(?:ps|\/s)$/.test(rest);
-    if (isBits) return 1000 ** powerOf(prefix);
-    return /^B(?:ps|\/s)$/.test(rest) ? 8 * 1000 ** powerOf(prefix) : undefined;
+    if (isBits) return 1000 ** getPrefixPower(prefix);
+    return /^B(?:ps|\/s)$/.test(rest) ? 8 * 1000 ** getPrefixPower(prefix) : undefined;
   },
 };
 
@@ -73,12 +73,12 @@ const percentage: Measure = {
   factorOf: (unit) => (/^(?:%|percent)$/i.test(unit) ? 1 : undefined),
 };
 
-/** Everything that has units. */
+/** All quantities that have units. */
 export const measures = { duration, size, rate, percentage } as const;
 
 /**
- * What a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such as `m`, which could be
- * anything.
+ * Returns the quantity that a unit measures. Null for things that are counted, e.g. `replicas`, and for a letter such
+ * as `m`, which is ambiguous.
  */
 export const measureOf = (unit: string): Measure | null =>
   /^[kmgt]$/i.test(unit)

@@ -1,21 +1,21 @@
 import type { ExperimentView, FaultSpan, WritePoint } from '../model/experiment.ts';
 
 /**
- * In pixels. `left` has the labels of the latencies, `head` the name of a lane, `fault` the title of one fault, `foot`
- * the times.
+ * `left` is the margin for the latency labels, `head` the row with a lane's name, `fault` the row with one fault's
+ * title, `foot` the time axis.
  */
-const sizes = { left: 52, right: 12, head: 20, lane: 76, stale: 10, gap: 10, fault: 18, foot: 22 } as const;
+const sizesPx = { left: 52, right: 12, head: 20, lane: 76, stale: 10, gap: 10, fault: 18, foot: 22 } as const;
 
-/** The latencies at the bottom and at the top of a lane, in ms. The scale is logarithmic. */
-const latencies = { least: 1, most: 10_000 } as const;
+/** The latencies at the bottom and at the top of a lane. The scale is logarithmic. */
+const latencyRangeMs = { least: 1, most: 10_000 } as const;
 
 /** The width of a character of a fault's title at 11 px, rounded up. */
-const characterWidth = 6.4;
+const characterWidthPx = 6.4;
 
-/** Later ones are drawn over earlier ones. */
+/** Results later in this list are drawn over earlier ones. */
 const drawingOrder = ['refused', 'acknowledged', 'unknown', 'lost'] as const;
 
-interface Stretch {
+interface HorizontalSpan {
   readonly x: number;
   readonly width: number;
 }
@@ -33,7 +33,10 @@ export interface PlotLane {
   readonly stale: readonly { readonly x: number; readonly y: number; readonly height: number; readonly age: number }[];
 }
 
-/** Latencies over time, a lane for each client, behind them the faults. The app and the HTML report both draw this. */
+/**
+ * The geometry of an experiment's plot: write latencies over time, with a lane for each client and the faults shaded
+ * behind them. The app and the HTML report both draw this.
+ */
 export interface Plot {
   readonly width: number;
   readonly height: number;
@@ -46,64 +49,71 @@ export interface Plot {
   /**
    * Each is shaded from `y`, where its title has a row, down to `bottom`. `label` is the start of the title's baseline.
    */
-  readonly faults: readonly (Stretch &
+  readonly faults: readonly (HorizontalSpan &
     Pick<FaultSpan, 'kind' | 'title'> & {
       readonly y: number;
       readonly label: { x: number; y: number };
-      /** From when it was in place, which is shaded once more. Before that, its commands were running. */
-      readonly certain: Stretch;
+      /**
+       * The part during which the fault was certainly in effect, which is shaded darker. Before that, its commands were
+       * running.
+       */
+      readonly certain: HorizontalSpan;
     })[];
-  /** The times without writes, to be drawn along `bottom`. */
-  readonly gaps: readonly Stretch[];
+  /** The periods without writes, to be drawn along `bottom`. */
+  readonly gaps: readonly HorizontalSpan[];
   readonly ticks: readonly { readonly x: number; readonly y: number; readonly label: string }[];
 }
 
 type Plotted = Pick<ExperimentView, 'duration' | 'clients' | 'points' | 'stale' | 'faults' | 'gaps'>;
 
 /**
+ * Lays out the plot of an experiment.
  * @param width in pixels
- * @param atLeast the shortest time axis in ms, so that it does not shrink all the time while an experiment runs
+ * @param minDurationMs the shortest time axis, so that the scale does not change all the time while an experiment runs
  */
-export function plotOf(view: Plotted, width: number, atLeast = 1000): Plot {
-  const [left, right] = [sizes.left, width - sizes.right];
-  const end = Math.max(view.duration, atLeast);
-  const x = (ms: number) => rounded(left + (Math.min(Math.max(ms, 0), end) / end) * (right - left));
-  const stretch = (from: number, to: number) => ({ x: x(from), width: Math.max(1, rounded(x(to) - x(from))) });
+export function plotOf(view: Plotted, width: number, minDurationMs = 1000): Plot {
+  const [left, right] = [sizesPx.left, width - sizesPx.right];
+  const endMs = Math.max(view.duration, minDurationMs);
+  const x = (ms: number) => roundPixels(left + (Math.min(Math.max(ms, 0), endMs) / endMs) * (right - left));
+  const stretch = (from: number, to: number) => ({ x: x(from), width: Math.max(1, roundPixels(x(to) - x(from))) });
   const rowEnds: number[] = [];
-  // What happened after the last write is only in the table.
+  // Faults that began after the last write are only in the table.
   const shown = view.faults.filter(({ from }) => from <= view.duration);
   const faults = shown.map(({ kind, title, from, inPlace, to }) => {
-    const length = title.length * characterWidth;
+    const length = title.length * characterWidthPx;
     const start = Math.max(0, Math.min(x(from) + 4, width - length));
+    // Put each title into the first row in which it does not overlap another.
     const free = rowEnds.findIndex((taken) => taken + 8 <= start);
     const row = free < 0 ? rowEnds.length : free;
     rowEnds[row] = start + length;
-    const y = row * sizes.fault;
+    const y = row * sizesPx.fault;
     const until = to ?? view.duration;
     const certain = stretch(kind === 'action' ? from : Math.min(inPlace ?? until, until), until);
-    return { ...stretch(from, until), certain, kind, title, y, label: { x: rounded(start), y: y + 13 } };
+    return { ...stretch(from, until), certain, kind, title, y, label: { x: roundPixels(start), y: y + 13 } };
   });
-  const top = rowEnds.length * sizes.fault;
-  const pitch = sizes.head + sizes.lane + sizes.stale + sizes.gap;
-  const lanes = view.clients.map(({ node }, index) => laneOf(view, node, top + index * pitch, x));
+  const top = rowEnds.length * sizesPx.fault;
+  const pitch = sizesPx.head + sizesPx.lane + sizesPx.stale + sizesPx.gap;
+  const lanes = view.clients.map(({ node }, index) => layOutLane(view, node, top + index * pitch, x));
   const bottom = top + lanes.length * pitch;
-  const step = timeStep(end, (right - left) / 64);
-  const ticks = Array.from({ length: Math.floor(end / step) + 1 }, (_, index) => ({
-    x: x(index * step),
+  const stepMs = chooseTickIntervalMs(endMs, (right - left) / 64);
+  const ticks = Array.from({ length: Math.floor(endMs / stepMs) + 1 }, (_, index) => ({
+    x: x(index * stepMs),
     y: bottom + 17,
-    label: `${(index * step) / 1000} s`,
+    label: `${(index * stepMs) / 1000} s`,
   }));
   const gaps = view.gaps.map(({ from, to }) => stretch(from, to));
-  return { width, height: bottom + sizes.foot, left, right, top, bottom, lanes, faults, gaps, ticks };
+  return { width, height: bottom + sizesPx.foot, left, right, top, bottom, lanes, faults, gaps, ticks };
 }
 
-function laneOf(view: Plotted, node: string, start: number, x: (ms: number) => number): PlotLane {
-  const top = start + sizes.head;
-  const bottom = top + sizes.lane;
-  const { least, most } = latencies;
-  const y = (took: number) =>
-    rounded(bottom - (Math.log(Math.min(Math.max(took, least), most) / least) / Math.log(most / least)) * sizes.lane);
-  const own = view.points.filter((point) => point.node === node);
+function layOutLane(view: Plotted, node: string, start: number, x: (ms: number) => number): PlotLane {
+  const top = start + sizesPx.head;
+  const bottom = top + sizesPx.lane;
+  const { least, most } = latencyRangeMs;
+  const y = (latencyMs: number) =>
+    roundPixels(
+      bottom - (Math.log(Math.min(Math.max(latencyMs, least), most) / least) / Math.log(most / least)) * sizesPx.lane,
+    );
+  const nodePoints = view.points.filter((point) => point.node === node);
   return {
     node,
     titleY: top - 6,
@@ -116,18 +126,20 @@ function laneOf(view: Plotted, node: string, start: number, x: (ms: number) => n
       { y: y(1000), label: '1 s' },
     ],
     dots: drawingOrder.flatMap((result) =>
-      own.filter((point) => point.result === result).map((point) => ({ ...point, x: x(point.ms), y: y(point.took) })),
+      nodePoints
+        .filter((point) => point.result === result)
+        .map((point) => ({ ...point, x: x(point.ms), y: y(point.took) })),
     ),
     stale: view.stale
       .filter((read) => read.node === node)
-      .map(({ ms, age }) => ({ x: x(ms), y: bottom + 4, height: sizes.stale - 3, age })),
+      .map(({ ms, age }) => ({ x: x(ms), y: bottom + 4, height: sizesPx.stale - 3, age })),
   };
 }
 
-/** The shortest round time in ms that needs no more than `most` ticks. */
-function timeStep(end: number, most: number): number {
-  const seconds = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600].find((step) => end / (step * 1000) <= most);
+/** Returns the smallest round tick interval that needs no more than `maxTicks` ticks. */
+function chooseTickIntervalMs(endMs: number, maxTicks: number): number {
+  const seconds = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600].find((step) => endMs / (step * 1000) <= maxTicks);
   return (seconds ?? 1800) * 1000;
 }
 
-const rounded = (pixels: number) => Math.round(pixels * 10) / 10;
+const roundPixels = (pixels: number) => Math.round(pixels * 10) / 10;

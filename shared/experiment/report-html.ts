@@ -2,7 +2,7 @@ import type { ExperimentView } from '../model/experiment.ts';
 import { plotOf, type Plot, type PlotLane } from './plot.ts';
 import { clientTable, faultTable, findings, timeWords, verdictWords } from './report-words.ts';
 
-const plotWidth = 960;
+const plotWidthPx = 960;
 
 /** Lost writes are crosses and unknown ones rings, so that the plot can be read without its colours. */
 const style = `
@@ -10,7 +10,7 @@ const style = `
   --good: #18794e; --bad: #cd2b31; --warn: #a35200; --stale: #6550b9; --action: #0b68cb; }
 @media (prefers-color-scheme: dark) { :root { --text: #edeef0; --quiet: #b0b4ba; --line: #363a3f; --page: #18191b;
   --good: #3dd68c; --bad: #ff8589; --warn: #ffb224; --stale: #baa7ff; --action: #70b8ff; } }
-body { font: 15px/1.5 system-ui, sans-serif; color: var(--text); background: var(--page); max-width: ${plotWidth}px;
+body { font: 15px/1.5 system-ui, sans-serif; color: var(--text); background: var(--page); max-width: ${plotWidthPx}px;
   margin: 32px auto; padding: 0 16px; overflow-wrap: anywhere; }
 h1 { font-size: 24px; margin: 0; } h2 { font-size: 16px; margin: 28px 0 8px; }
 .about { color: var(--quiet); margin: 4px 0; }
@@ -26,7 +26,7 @@ svg .acknowledged { fill: var(--good); } svg .refused { fill: var(--quiet); opac
 svg .unknown { fill: none; stroke: var(--warn); stroke-width: 1.4; } svg .lost { stroke: var(--bad); stroke-width: 1.4; }
 svg .stale { fill: var(--stale); } svg .gap { fill: var(--bad); }`;
 
-/** The report as one page that needs no other file and runs no script. */
+/** Renders an experiment's report as a self-contained HTML page without scripts. */
 export function reportHtml(view: ExperimentView): string {
   const { lab, recipe, settings, seed, at, title, description, database, duration } = view;
   const about = [
@@ -41,18 +41,18 @@ export function reportHtml(view: ExperimentView): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<title>${text(`${title} · ${lab}`)}</title>
+<title>${escapeHtml(`${title} · ${lab}`)}</title>
 <style>${style}
 </style>
 </head>
 <body>
-<h1>${text(title)}</h1>
-<p class="about">${text(about.join(' · '))}</p>
-<p class="about">${text(description)}</p>
-<p class="verdict ${view.verdict ?? 'unknown'}">${text(verdictWords(view) ?? 'The writes were not checked')}</p>
-<ul>${[...findings(view), ...view.left].map((finding) => `<li>${text(finding)}</li>`).join('')}</ul>
+<h1>${escapeHtml(title)}</h1>
+<p class="about">${escapeHtml(about.join(' · '))}</p>
+<p class="about">${escapeHtml(description)}</p>
+<p class="verdict ${view.verdict ?? 'unknown'}">${escapeHtml(verdictWords(view) ?? 'The writes were not checked')}</p>
+<ul>${[...findings(view), ...view.left].map((finding) => `<li>${escapeHtml(finding)}</li>`).join('')}</ul>
 <h2>Latency of each write</h2>
-${svg(plotOf(view, plotWidth))}
+${svg(plotOf(view, plotWidthPx))}
 ${legend()}
 <h2>Clients</h2>
 ${table(clientTable(view))}
@@ -63,11 +63,11 @@ ${table(faultTable(view))}
 `;
 }
 
-const text = (words: string) => words.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+const escapeHtml = (raw: string) => raw.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
 
 function table([headings = [], ...rows]: readonly (readonly string[])[]): string {
   const row = (cells: readonly string[], tag: string) =>
-    `<tr>${cells.map((cell) => `<${tag}>${text(cell)}</${tag}>`).join('')}</tr>`;
+    `<tr>${cells.map((cell) => `<${tag}>${escapeHtml(cell)}</${tag}>`).join('')}</tr>`;
   return `<table>\n${[row(headings, 'th'), ...rows.map((cells) => row(cells, 'td'))].join('\n')}\n</table>`;
 }
 
@@ -77,7 +77,7 @@ function svg(plot: Plot): string {
     ...faults.flatMap(({ kind, y, certain, ...whole }) =>
       [whole, certain].map(({ x, width }) => box(kind === 'action' ? 'action' : 'fault', x, y, width, bottom - y)),
     ),
-    ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${text(title)}</text>`),
+    ...faults.map(({ title, label }) => `<text class="name" x="${label.x}" y="${label.y}">${escapeHtml(title)}</text>`),
     ...plot.lanes.flatMap((one) => lane(plot, one)),
     ...plot.gaps.map(({ x, width }) => box('gap', x, bottom, width, 4)),
     ...plot.ticks.map(({ x, y, label }) => `<text x="${x}" y="${y}" text-anchor="middle">${label}</text>`),
@@ -88,7 +88,7 @@ function svg(plot: Plot): string {
 
 function lane({ left, right }: Plot, { node, titleY, ticks, dots, stale }: PlotLane): readonly string[] {
   return [
-    `<text class="lane" x="${left}" y="${titleY}">${text(node)}</text>`,
+    `<text class="lane" x="${left}" y="${titleY}">${escapeHtml(node)}</text>`,
     ...ticks.flatMap(({ y, label }) => [
       `<line x1="${left}" x2="${right}" y1="${y}" y2="${y}"/>`,
       `<text x="${left - 6}" y="${y + 4}" text-anchor="end">${label}</text>`,
@@ -119,5 +119,5 @@ function legend(): string {
     const x = 58 + index * 152;
     return `${mark(x)}<text x="${x + 10}" y="14">${label}</text>`;
   });
-  return `<svg viewBox="0 0 ${plotWidth} 20" role="img" aria-label="Legend">${parts.join('')}</svg>`;
+  return `<svg viewBox="0 0 ${plotWidthPx} 20" role="img" aria-label="Legend">${parts.join('')}</svg>`;
 }

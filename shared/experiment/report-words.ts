@@ -1,27 +1,29 @@
 import type { ExperimentView } from '../model/experiment.ts';
 import { listed, plural } from '../text/sentences.ts';
 
-/** A time with its unit, e.g. `22 ms` or `16.7 s`. */
+/** Formats a duration with its unit, e.g. `22 ms` or `16.7 s`. */
 export const timeWords = (ms: number): string => (ms < 999.5 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`);
 
-/** A moment of an experiment, e.g. `3.84 s`. */
+/** Formats a time since the start of an experiment, e.g. `3.84 s`. */
 export const momentWords = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
 
-/** The result in one sentence. Null while there is none. */
+/** States an experiment's result in one sentence. Null while there is none. */
 export function verdictWords({ verdict, writes, why }: ExperimentView): string | null {
   const { acknowledged, lost } = writes;
   if (verdict === null) return null;
   if (verdict === 'unknown') return `Unknown whether writes were lost: ${why ?? ''}`;
-  const of = `of ${acknowledged} acknowledged ${plural(acknowledged, 'write', 'writes')}`;
-  return verdict === 'kept' ? `None ${of} was lost` : `${lost} ${of} ${plural(lost ?? 0, 'was', 'were')} lost`;
+  const ofTotal = `of ${acknowledged} acknowledged ${plural(acknowledged, 'write', 'writes')}`;
+  return verdict === 'kept'
+    ? `None ${ofTotal} was lost`
+    : `${lost} ${ofTotal} ${plural(lost ?? 0, 'was', 'were')} lost`;
 }
 
-/** What else the checker has found, a sentence for each. */
+/** Lists the experiment's other findings (lost writes, outages, stale reads), a sentence for each. */
 export function findings(view: ExperimentView): readonly string[] {
   const { writes, gaps, clients, readFrom } = view;
   if (view.verdict === null) return [];
-  const lengths = gaps.map(({ from, to }) => to - from);
-  const total = lengths.reduce((sum, length) => sum + length, 0);
+  const gapsMs = gaps.map(({ from, to }) => to - from);
+  const totalGapMs = gapsMs.reduce((sum, length) => sum + length, 0);
   const exist = (count: number) => plural(count, 'exists', 'exist');
   return [
     ...(view.complete ? [] : ['The schedule did not run to its end.']),
@@ -32,7 +34,7 @@ export function findings(view: ExperimentView): readonly string[] {
     ),
     gaps.length === 0
       ? 'Writes never stopped for more than a second.'
-      : `No lasting write for ${timeWords(total)}${gaps.length > 1 ? ` in all, and for ${timeWords(Math.max(...lengths))} at most` : ''}.`,
+      : `No lasting write for ${timeWords(totalGapMs)}${gaps.length > 1 ? ` in all, and for ${timeWords(Math.max(...gapsMs))} at most` : ''}.`,
     ...clients.flatMap(({ node, reads, staleReads, maxAge }) =>
       maxAge === null ? [] : [`Stale reads on ${node}: ${staleReads} of ${reads}, up to ${timeWords(maxAge)} old.`],
     ),
@@ -48,7 +50,7 @@ export function findings(view: ExperimentView): readonly string[] {
   ];
 }
 
-/** The table of the clients. Its first row has the headings. */
+/** Builds the table of the clients. Its first row has the headings. */
 export function clientTable({ clients }: ExperimentView): readonly (readonly string[])[] {
   const time = (ms: number | null | undefined) => (typeof ms === 'number' ? timeWords(ms) : '-');
   return [
@@ -64,7 +66,7 @@ export function clientTable({ clients }: ExperimentView): readonly (readonly str
   ];
 }
 
-/** The table of the faults. Its first row has the headings. */
+/** Builds the table of the faults. Its first row has the headings. */
 export function faultTable({ faults }: ExperimentView): readonly (readonly string[])[] {
   const moment = (ms: number | null) => (ms === null ? '-' : momentWords(ms));
   return [

@@ -6,7 +6,7 @@ import { listed, plural } from '../text/sentences.ts';
 import { ring } from './partition.ts';
 import { isWholeCut, labLinks, sidesOf } from './reach.ts';
 
-/** What an overview needs to know of a lab. A `LabView` has it. */
+/** The parts of a `LabView` that a link overview needs. */
 export interface LinkedLab {
   readonly nodes: readonly Pick<NodeView, 'name' | 'auxiliary' | 'addresses'>[];
   readonly networks: readonly Pick<NetworkView, 'name' | 'role' | 'title' | 'links'>[];
@@ -17,7 +17,7 @@ export interface BadLink extends LinkState {
   /** Unique in the lab. */
   readonly key: string;
   readonly isBothWays: boolean;
-  /** The titles of its networks. Empty if these are all that the two nodes share. */
+  /** The titles of the networks that have the fault. Empty if these are all that the two nodes share. */
   readonly only: readonly string[];
   /** E.g. `cut`, `50 ms, 10 % loss`, `cut on port 6643 in Management`. */
   readonly short: string;
@@ -32,28 +32,31 @@ export interface Sides {
   readonly only: readonly string[];
 }
 
-/** The faults of a lab as a person would describe them. */
+/** The link faults of a lab as a person would describe them: a partition, a ring, or single links. */
 export interface LinkOverview {
   readonly all: readonly BadLink[];
   /** Null if there is no partition. */
   readonly sides: Sides | null;
   /** The members, if the cuts are those of a ring. They are among the `others`. */
   readonly ring?: readonly string[];
-  /** Those that the sides do not explain. */
+  /** The faults that the partition does not explain. */
   readonly others: readonly BadLink[];
 }
 
-/** A bridge with no more cuts than this is easier to understand as single links. */
-const fewCuts = 3;
+/** A bridged partition with no more cuts than this is easier to understand as single links. */
+const maxCutsListedSingly = 3;
 
-/** Joins the directions and networks of each fault, and finds the sides of a partition. */
+/**
+ * Builds the overview of a lab's link faults: merges the directions and networks of each fault, and finds the sides of
+ * a partition.
+ */
 export function overviewOf(lab: LinkedLab): LinkOverview {
-  const all = badLinks(lab);
-  const walls = all.filter((link) => isWholeCut(link) && link.isBothWays);
-  for (const where of new Set(walls.map(({ only }) => only.join()))) {
-    const cuts = walls.filter(({ only }) => only.join() === where);
-    const sides = sidesBetween(cuts, lab.nodes);
-    if (sides === null || (sides.bridges.length > 0 && cuts.length <= fewCuts)) continue;
+  const all = mergeFaults(lab);
+  const fullCuts = all.filter((link) => isWholeCut(link) && link.isBothWays);
+  for (const networkKey of new Set(fullCuts.map(({ only }) => only.join()))) {
+    const cuts = fullCuts.filter(({ only }) => only.join() === networkKey);
+    const sides = findSides(cuts, lab.nodes);
+    if (sides === null || (sides.bridges.length > 0 && cuts.length <= maxCutsListedSingly)) continue;
     const sideOf = (node: string) => sides.groups.findIndex((group) => group.includes(node));
     const explained = new Set(cuts.filter(({ from, to }) => sideOf(from) !== sideOf(to)));
     return { all, sides, others: all.filter((link) => !explained.has(link)) };
@@ -64,18 +67,21 @@ export function overviewOf(lab: LinkedLab): LinkOverview {
 
 function isRing(cuts: readonly BadLink[], members: readonly string[]): boolean {
   if (cuts.length === 0 || members.length < 4 || cuts.some(({ isBothWays }) => !isBothWays)) return false;
-  const wanted = new Set(ring(members).links.map(({ from, to }) => `${from} ${to}`));
-  return wanted.size === 2 * cuts.length && cuts.every(({ from, to }) => wanted.has(`${from} ${to}`));
+  const ringCuts = new Set(ring(members).links.map(({ from, to }) => `${from} ${to}`));
+  return ringCuts.size === 2 * cuts.length && cuts.every(({ from, to }) => ringCuts.has(`${from} ${to}`));
 }
 
-/** The sides around a single bridge, in a lab so small that its overview lists the cuts one by one. */
+/**
+ * Returns the sides around a single bridge node, in a lab so small that its overview lists the cuts one by one.
+ * Otherwise null.
+ */
 export function bridgeOf({ nodes }: LinkedLab, { others }: LinkOverview): Sides | null {
   if (!others.every((link) => isWholeCut(link) && link.isBothWays && link.only.length === 0)) return null;
-  const sides = sidesBetween(others, nodes);
+  const sides = findSides(others, nodes);
   return sides?.bridges.length === 1 ? sides : null;
 }
 
-function sidesBetween(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Sides | null {
+function findSides(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Sides | null {
   const ends = new Set(cuts.flatMap(({ from, to }) => [from, to]));
   const links = cuts.map((link): LabLink => ({ ...link, network: '' }));
   const groups = sidesOf(
@@ -88,7 +94,7 @@ function sidesBetween(cuts: readonly BadLink[], nodes: LinkedLab['nodes']): Side
   return { groups, bridges, only: cuts[0]?.only ?? [] };
 }
 
-function badLinks(lab: LinkedLab): readonly BadLink[] {
+function mergeFaults(lab: LinkedLab): readonly BadLink[] {
   const keyOf = (from: string, to: string, { delayMs, loss, jitterMs, rateKbit, port, until }: LinkState) =>
     JSON.stringify([from, to, delayMs, loss, jitterMs, rateKbit, port, until]);
   const directions = new Map<string, { readonly link: LinkState; readonly roles: readonly string[] }>();
@@ -102,12 +108,12 @@ function badLinks(lab: LinkedLab): readonly BadLink[] {
     if (isBothWays && compareNames(from, to) > 0) return [];
     const isEverywhere = sharedNetworks(lab, [from, to]).every(({ role }) => roles.includes(role));
     const only = isEverywhere ? [] : lab.networks.filter(({ role }) => roles.includes(role)).map(({ title }) => title);
-    return [{ ...link, key, isBothWays, only, short: `${effectOf(link)}${inNetworks(only)}` }];
+    return [{ ...link, key, isBothWays, only, short: `${describeEffect(link)}${inNetworks(only)}` }];
   });
   return joined.toSorted((a, b) => compareNames(a.from, b.from) || compareNames(a.to, b.to));
 }
 
-/** The networks in which all these nodes have an address. */
+/** Lists the networks in which all these nodes have an address. */
 export function sharedNetworks(lab: LinkedLab, names: readonly string[]): LinkedLab['networks'] {
   const nodes = lab.nodes.filter(({ name }) => names.includes(name));
   return lab.networks.filter(({ name }) =>
@@ -117,7 +123,7 @@ export function sharedNetworks(lab: LinkedLab, names: readonly string[]): Linked
 
 const inNetworks = (only: readonly string[]): string => (only.length === 0 ? '' : ` in ${listed(only)}`);
 
-function effectOf({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkState): string {
+function describeEffect({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkState): string {
   const parts = [
     ...(delayMs === 0 ? [] : [`${delayMs}${jitterMs === 0 ? '' : ` ± ${jitterMs}`} ms`]),
     ...(loss === 0 ? [] : [`${loss} % loss`]),
@@ -127,29 +133,33 @@ function effectOf({ delayMs, loss, jitterMs = 0, rateKbit, port }: LinkState): s
   return port === undefined ? effect : `${effect} on port ${port}`;
 }
 
-/** E.g. `node-1 → node-2`. */
+/** Formats the two ends of a link, e.g. `node-1 → node-2`. */
 export const endsOf = ({ from, to, isBothWays }: BadLink): string => `${from} ${isBothWays ? '↔' : '→'} ${to}`;
 
-const some = (nodes: readonly string[]): string => (nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(', '));
+const formatNodes = (nodes: readonly string[]): string =>
+  nodes.length > 3 ? `${nodes.length} nodes` : nodes.join(', ');
 
-/** One short line, e.g. `Partition node-1 | node-2, node-3`, `node-1 → node-2: 50 ms`. Empty without faults. */
+/**
+ * Summarises link faults in one short line, e.g. `Partition node-1 | node-2, node-3`, `node-1 → node-2: 50 ms`. Empty
+ * without faults.
+ */
 export function summaryOf({ sides, others }: LinkOverview): string {
-  if (sides === null) return linksSummary(others);
+  if (sides === null) return summariseLinks(others);
   const { groups, bridges, only } = sides;
   return [
-    groups.length > 3 ? `Partition into ${groups.length} sides` : `Partition ${groups.map(some).join(' | ')}`,
+    groups.length > 3 ? `Partition into ${groups.length} sides` : `Partition ${groups.map(formatNodes).join(' | ')}`,
     inNetworks(only),
-    bridges.length === 0 ? '' : `, bridged by ${some(bridges)}`,
+    bridges.length === 0 ? '' : `, bridged by ${formatNodes(bridges)}`,
     others.length === 0 ? '' : `, and ${others.length} more bad ${plural(others.length, 'link', 'links')}`,
   ].join('');
 }
 
-function linksSummary(links: readonly BadLink[]): string {
+function summariseLinks(links: readonly BadLink[]): string {
   const [first] = links;
   if (first === undefined) return '';
   if (links.length === 1) return `${endsOf(first)}: ${first.short}`;
   if (links.some(({ short }) => short !== first.short)) return `${links.length} bad links`;
   const isOneWay = links.every(({ to, isBothWays }) => to === first.to && !isBothWays);
   const senders = [...new Set(links.map(({ from }) => from))];
-  return `${isOneWay ? `${some(senders)} → ${first.to}` : `${links.length} links`}: ${first.short}`;
+  return `${isOneWay ? `${formatNodes(senders)} → ${first.to}` : `${links.length} links`}: ${first.short}`;
 }

@@ -3,7 +3,7 @@ import type { LinkInput, Partition } from '../model/link.ts';
 import { listed, plural } from '../text/sentences.ts';
 import { mainDatabases, resolveNodes, type Resolved, type RoledLab } from '../verdict/roles.ts';
 
-/** What a partition needs to know of a lab. A `LabView` has it. */
+/** The parts of a `LabView` that planning a partition needs. */
 export interface PartitionedLab extends RoledLab {
   readonly nodes: readonly (RoledLab['nodes'][number] & { readonly auxiliary?: string })[];
 }
@@ -11,43 +11,43 @@ export interface PartitionedLab extends RoledLab {
 export interface PlannedPartition {
   /** E.g. `Partition node-1 | node-2, node-3`. */
   readonly title: string;
-  /** The directions that lose everything, without a network. */
+  /** The directions that lose all packets. They name no network. */
   readonly links: readonly LinkInput[];
 }
 
-/** The names and roles in a partition. A shape without a node means the leader. */
+/** Lists the node names and roles that a partition mentions. A shape without a node means the leader. */
 export function wordsOf(partition: Partition): readonly string[] {
   if (partition.shape === 'ring') return [];
   return partition.shape === 'groups' ? partition.groups.flat() : [partition.node ?? 'leader'];
 }
 
 /**
- * What {@link wordsOf} mean. A role that names no database is that of the first one.
+ * Resolves {@link listPartitionNames} to nodes. A role that names no database refers to the first one.
  * @throws LabError as `resolveNodes`
  */
-const nodesOf = (lab: RoledLab, partition: Partition): readonly Resolved[] =>
+const resolvePartitionNodes = (lab: RoledLab, partition: Partition): readonly Resolved[] =>
   resolveNodes(lab, wordsOf(partition), { database: mainDatabases(lab.databases)[0]?.id });
 
-/** The same partition with these nodes in place of {@link wordsOf}. */
+/** Returns the same partition with these nodes in place of {@link listPartitionNames}. */
 function withNodes(partition: Partition, nodes: readonly Resolved[]): Partition {
-  const rest = nodes.map(({ node }) => node);
+  const names = nodes.map(({ node }) => node);
   if (partition.shape === 'ring') return partition;
-  if (partition.shape !== 'groups') return { ...partition, node: rest[0] };
-  return { ...partition, groups: partition.groups.map(({ length }) => rest.splice(0, length)) };
+  if (partition.shape !== 'groups') return { ...partition, node: names[0] };
+  return { ...partition, groups: partition.groups.map(({ length }) => names.splice(0, length)) };
 }
 
 /**
- * The cuts of a partition. Auxiliary nodes keep all their links unless they are named, like clients that reach both
- * sides.
+ * Computes the link cuts that form a partition. Auxiliary nodes keep all their links unless they are named, like
+ * clients that reach both sides.
  * - `groups`: no group reaches another. Members that are not named form one more group.
- * - `isolate`: the node against all other members.
+ * - `isolate`: the node is cut from all other members.
  * - `bridge`: two halves that do not reach each other, and the node, which reaches both.
- * - `ring`: each member only reaches as many neighbours as it needs for a majority, so no two see the same one.
+ * - `ring`: each member only reaches as many neighbours as it needs for a majority, so no two see the same majority.
  * - `one-way`: the node receives nothing from the other members, but they receive its packets.
  * @throws LabError 'input/unknown' | 'input/invalid'
  */
-export function planPartition(lab: PartitionedLab, asked: Partition): PlannedPartition {
-  const partition = withNodes(asked, nodesOf(lab, asked));
+export function planPartition(lab: PartitionedLab, requested: Partition): PlannedPartition {
+  const partition = withNodes(requested, resolvePartitionNodes(lab, requested));
   const { title, links } = planShape(lab, partition);
   const isCut = (name: string) => links.some(({ from, to }) => from === name || to === name);
   const isBridge = (name: string) => partition.shape === 'bridge' && partition.node === name;
@@ -61,23 +61,23 @@ export function planPartition(lab: PartitionedLab, asked: Partition): PlannedPar
 function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition {
   const members = lab.nodes.filter(({ auxiliary }) => auxiliary === undefined).map(({ name }) => name);
   if (partition.shape === 'groups') {
-    const groups = groupsOf(members, partition.groups);
+    const groups = completeGroups(members, partition.groups);
     return partition.oneWay === true ? splitOneWay(groups) : split(groups);
   }
   if (partition.shape === 'ring') return ring(members);
   const { node = '' } = partition;
   const others = members.filter((name) => name !== node);
-  if (others.length === 0) throw tooFew('A partition', 2);
+  if (others.length === 0) throw createTooFewMembersError('A partition', 2);
   switch (partition.shape) {
     case 'isolate':
       return split([[node], others]);
     case 'one-way':
       return {
         title: `Partition one way: ${node} receives nothing from ${listed(others)}`,
-        links: cuts(others, [node]),
+        links: buildCuts(others, [node]),
       };
     case 'bridge': {
-      if (others.length < 2) throw tooFew('A bridge', 3);
+      if (others.length < 2) throw createTooFewMembersError('A bridge', 3);
       const half = Math.floor(others.length / 2);
       const { title, links } = split([others.slice(0, half), others.slice(half)]);
       return { title: `${title}, with ${node} as a bridge`, links };
@@ -87,41 +87,41 @@ function planShape(lab: PartitionedLab, partition: Partition): PlannedPartition 
   }
 }
 
-const cuts = (senders: readonly string[], receivers: readonly string[]): LinkInput[] =>
+const buildCuts = (senders: readonly string[], receivers: readonly string[]): LinkInput[] =>
   senders.flatMap((from) => receivers.map((to) => ({ from, to, delayMs: 0, loss: 100 })));
 
 function split(groups: readonly (readonly string[])[]): PlannedPartition {
   return {
     title: `Partition ${groups.map((group) => group.join(', ')).join(' | ')}`,
-    links: groups.flatMap((one) => groups.flatMap((other) => (one === other ? [] : cuts(one, other)))),
+    links: groups.flatMap((one) => groups.flatMap((other) => (one === other ? [] : buildCuts(one, other)))),
   };
 }
 
 function splitOneWay(groups: readonly (readonly string[])[]): PlannedPartition {
   return {
     title: `Partition one way: nothing passes from ${groups.map((group) => group.join(', ')).join(' to ')}`,
-    links: groups.flatMap((one, at) => cuts(one, groups.slice(at + 1).flat())),
+    links: groups.flatMap((one, index) => buildCuts(one, groups.slice(index + 1).flat())),
   };
 }
 
-/** The cuts that leave each member only its neighbours. */
+/** Plans the cuts that leave each member connected only to its neighbours in a ring. */
 export function ring(members: readonly string[]): PlannedPartition {
   const count = members.length;
-  if (count < 4) throw tooFew('A ring', 4);
+  if (count < 4) throw createTooFewMembersError('A ring', 4);
   const reach = Math.ceil(Math.floor(count / 2) / 2);
   const isFar = (a: number, b: number) => Math.min(Math.abs(a - b), count - Math.abs(a - b)) > reach;
-  const farFrom = (at: number) => members.filter((_name, other) => isFar(at, other));
+  const farFrom = (index: number) => members.filter((_name, other) => isFar(index, other));
   return {
     title: `Partition as a ring: each member reaches its ${2 * reach} neighbours`,
-    links: members.flatMap((from, at) => cuts([from], farFrom(at))),
+    links: members.flatMap((from, index) => buildCuts([from], farFrom(index))),
   };
 }
 
-function groupsOf(members: readonly string[], named: readonly (readonly string[])[]) {
-  const all = named.flat();
-  const twice = all.find((name, at) => all.indexOf(name) !== at);
-  if (twice !== undefined) throw new LabError('input/invalid', `${twice} is named twice.`, { field: 'groups' });
-  const groups = [...named, members.filter((name) => !all.includes(name))].filter((group) => group.length > 0);
+function completeGroups(members: readonly string[], named: readonly (readonly string[])[]) {
+  const namedNodes = named.flat();
+  const duplicate = namedNodes.find((name, index) => namedNodes.indexOf(name) !== index);
+  if (duplicate !== undefined) throw new LabError('input/invalid', `${duplicate} is named twice.`, { field: 'groups' });
+  const groups = [...named, members.filter((name) => !namedNodes.includes(name))].filter((group) => group.length > 0);
   if (groups.length >= 2) return groups;
   throw new LabError('input/invalid', 'A partition needs two sides, but all nodes are on one.', {
     field: 'groups',
@@ -129,5 +129,5 @@ function groupsOf(members: readonly string[], named: readonly (readonly string[]
   });
 }
 
-const tooFew = (what: string, least: number) =>
-  new LabError('input/invalid', `${what} needs at least ${least} members.`, { field: 'shape' });
+const createTooFewMembersError = (what: string, minMembers: number) =>
+  new LabError('input/invalid', `${what} needs at least ${minMembers} members.`, { field: 'shape' });

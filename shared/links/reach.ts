@@ -2,8 +2,8 @@ import type { NetworkView } from '../model/lab-network.ts';
 import type { LabLink, LinkState } from '../model/link.ts';
 
 /**
- * A kind of packets. Without a `network`, a link counts as cut if it is cut in any; without a `port`, faults of single
- * ports do not count.
+ * Selects packets by network and port. Without a `network`, a link counts as cut if it is cut in any; without a `port`,
+ * faults of single ports do not count.
  */
 export interface Traffic {
   /** `NetworkView.role`. */
@@ -11,7 +11,7 @@ export interface Traffic {
   readonly port?: number | undefined;
 }
 
-/** What packets suffer in one direction, of all faults together. */
+/** The combined effect of all faults on one direction of a link. */
 export interface Quality {
   readonly delayMs: number;
   readonly jitterMs: number;
@@ -21,7 +21,7 @@ export interface Quality {
   readonly rateKbit: number | null;
 }
 
-/** The faults in all networks of a lab. */
+/** Lists the link faults in all networks of a lab. */
 export const labLinks = (view: { readonly networks: readonly Pick<NetworkView, 'role' | 'links'>[] }): LabLink[] =>
   view.networks.flatMap(({ role, links = [] }) => links.map((link) => ({ ...link, network: role })));
 
@@ -29,21 +29,21 @@ export const labLinks = (view: { readonly networks: readonly Pick<NetworkView, '
 export const linksIn = (links: readonly LabLink[], role: string): LinkState[] =>
   links.flatMap(({ network, ...link }) => (network === role ? [link] : []));
 
-/** A network with exactly these faults. It has no key `links` if there are none. */
+/** Returns a network with exactly these faults. It has no key `links` if there are none. */
 export function networkWith<T extends Pick<NetworkView, 'links'>>(network: T, links: readonly LinkState[]): T {
   const changed: { links?: readonly LinkState[] } = { ...network, links };
   if (links.length === 0) delete changed.links;
   return changed as T;
 }
 
-/** Whether it changes nothing. Asking for such a link repairs it. */
+/** Whether a link has no delay, loss or rate limit. Requesting such a link repairs it. */
 export const isNormal = (link: { delayMs: number; loss: number; rateKbit?: number | undefined }): boolean =>
   link.delayMs === 0 && link.loss === 0 && link.rateKbit === undefined;
 
-/** Whether nothing passes, on any port. */
+/** Whether a fault drops all packets, on any port. */
 export const isWholeCut = ({ loss, port }: LinkState): boolean => loss === 100 && port === undefined;
 
-/** The faults that apply to what `from` sends to `to`. */
+/** Lists the faults that apply to what `from` sends to `to`. */
 export function faultsOf(links: readonly LabLink[], from: string, to: string, traffic: Traffic = {}): LabLink[] {
   return links.filter(
     (link) =>
@@ -54,7 +54,7 @@ export function faultsOf(links: readonly LabLink[], from: string, to: string, tr
   );
 }
 
-/** The sum of faults that apply to the same packets, so of one network. */
+/** Combines faults that apply to the same packets, which must be of one network. */
 export function qualityOf(faults: readonly LinkState[]): Quality {
   const rates = faults.flatMap(({ rateKbit }) => rateKbit ?? []);
   return {
@@ -65,7 +65,7 @@ export function qualityOf(faults: readonly LinkState[]): Quality {
   };
 }
 
-/** Whether packets of `from` can arrive at `to`, if only some or late. Says nothing about the state of the nodes. */
+/** Whether any packets of `from` can arrive at `to`, even if late. This ignores the state of the nodes. */
 export const reaches = (links: readonly LabLink[], from: string, to: string, traffic: Traffic = {}): boolean =>
   faultsOf(links, from, to, traffic).every(({ loss }) => loss < 100);
 
@@ -74,8 +74,8 @@ export const canTalk = (links: readonly LabLink[], a: string, b: string, traffic
   reaches(links, a, b, traffic) && reaches(links, b, a, traffic);
 
 /**
- * The groups of nodes between which no connection is possible, in the order of `nodes`. Within a group, two nodes may
- * only be connected through others, as in a bridge or a ring. One group if there is no partition.
+ * Splits nodes into the groups between which no connection is possible, in the order of `nodes`. Within a group, two
+ * nodes may only be connected through others, as in a bridge or a ring. Returns one group if there is no partition.
  */
 export function sidesOf(links: readonly LabLink[], nodes: readonly string[], traffic: Traffic = {}): string[][] {
   const cuts = links.filter(({ loss }) => loss === 100);
@@ -84,8 +84,8 @@ export function sidesOf(links: readonly LabLink[], nodes: readonly string[], tra
     if (sides.some((side) => side.includes(first))) continue;
     const side = new Set([first]);
     for (const one of side) {
-      const own = cuts.filter(({ from, to }) => from === one || to === one);
-      for (const other of nodes) if (!side.has(other) && canTalk(own, one, other, traffic)) side.add(other);
+      const nodeCuts = cuts.filter(({ from, to }) => from === one || to === one);
+      for (const other of nodes) if (!side.has(other) && canTalk(nodeCuts, one, other, traffic)) side.add(other);
     }
     sides.push(nodes.filter((node) => side.has(node)));
   }

@@ -2,18 +2,21 @@ import { isNormal } from './reach.ts';
 import type { LinkInput } from '../model/link.ts';
 import { faultWords } from '../text/link-words.ts';
 
-/** E.g. `Set the link between node-1 and node-2: 50 ms later`, or `Repair 6 links`. */
+/**
+ * Returns the title of a change of links, e.g. `Set the link between node-1 and node-2: 50 ms later`, or
+ * `Repair 6 links`.
+ */
 export function linksTitle(links: readonly LinkInput[]): string {
   const verb = links.every(isNormal) ? 'Repair' : 'Set';
   const pairs = new Set(links.map(({ from, to }) => JSON.stringify([from, to].toSorted())));
   const isOneWay = new Set(links.map(({ from }) => from)).size === 1;
   const [{ from = '', to = '' } = {}] = links;
-  const one = isOneWay ? `the link from ${from} to ${to}` : `the link between ${from} and ${to}`;
-  const [details = '', ...others] = new Set(links.map(detailsOf));
-  return `${verb} ${pairs.size === 1 ? one : `${pairs.size} links`}${others.length === 0 ? details : ''}`;
+  const singleLink = isOneWay ? `the link from ${from} to ${to}` : `the link between ${from} and ${to}`;
+  const [details = '', ...others] = new Set(links.map(describeDetails));
+  return `${verb} ${pairs.size === 1 ? singleLink : `${pairs.size} links`}${others.length === 0 ? details : ''}`;
 }
 
-function detailsOf(link: LinkInput): string {
+function describeDetails(link: LinkInput): string {
   const { network, port } = link;
   const where = `${network === undefined ? '' : ` in ${network}`}${port === undefined ? '' : `, port ${port}`}`;
   return isNormal(link) ? where : `${where}: ${faultWords(link)}`;

@@ -1,12 +1,12 @@
 import * as v from 'valibot';
 
-/** The limits of a capture: the default, and the most that can be asked for. */
+/** The limits of a packet capture: the default (`usual`), and the range that can be requested. */
 export const captureLimits = {
   seconds: { usual: 600, most: 86_400 },
   bytes: { usual: 100e6, least: 1000, most: 1e12 },
-  /** The app keeps its packets in memory. */
+  /** The limits of a capture in the app, which holds its packets in memory. */
   kept: { bytes: 50e6, packets: 200_000 },
-  /** Results keeps the packets of this many captures, the newest. */
+  /** The Results screen stores the packets of this many captures, the newest. */
   files: 5,
   /** Each interface has its own tcpdump. */
   interfaces: 32,
@@ -15,16 +15,16 @@ export const captureLimits = {
 const within = (least: number, most: number) => v.pipe(v.number(), v.minValue(least), v.maxValue(most));
 
 export const captureInput = {
-  /** Empty for all nodes that run. */
+  /** The nodes to capture on. Empty for all running nodes. */
   nodes: v.pipe(v.array(v.string()), v.maxLength(1000)),
-  /** Only what these nodes send to each other. */
+  /** Capture only what these nodes send to each other. */
   link: v.optional(v.boolean()),
   /** `NetworkView.role`. Default: all networks of the lab. */
   network: v.optional(v.string()),
   /** As in pcap-filter(7). */
   filter: v.optional(v.string()),
   seconds: v.optional(within(1, captureLimits.seconds.most)),
-  /** Size of the file. */
+  /** The maximum size of the file. */
   bytes: v.optional(within(captureLimits.bytes.least, captureLimits.bytes.most)),
   packets: v.optional(v.pipe(within(1, Number.MAX_SAFE_INTEGER), v.integer())),
 };
@@ -44,13 +44,13 @@ export interface PacketRow {
   readonly to: string;
   /** What the recipe calls the port, or else e.g. `TCP 8080` or `ARP`. */
   readonly service: string;
-  /** Of the whole frame. */
+  /** The size of the whole frame. */
   readonly bytes: number;
-  /** What it contains. */
+  /** A summary of its contents. */
   readonly text: string;
 }
 
-/** What one side has sent to another. */
+/** The totals of what one side has sent to another. */
 export interface Conversation extends Pick<PacketRow, 'from' | 'to' | 'service'> {
   readonly encrypted: boolean;
   readonly packets: number;
@@ -59,11 +59,17 @@ export interface Conversation extends Pick<PacketRow, 'from' | 'to' | 'service'>
 
 /** Why a capture has ended. */
 export interface CaptureEnd {
-  /** `limit`: of time, size or packets. `stopped`: by the user. `gone`: no node is left to listen on. */
+  /**
+   * `limit`: the limit of time, size or packets was reached. `stopped`: by the user. `gone`: no node is left to listen
+   * on.
+   */
   readonly reason: 'limit' | 'stopped' | 'gone' | 'failed';
   /** Whole sentences. */
   readonly text: string;
-  /** Packets that are missing because they were not read in time. Null if a tcpdump ended without saying it. */
+  /**
+   * The number of packets that are missing because they were not read in time. Null if a tcpdump exited without
+   * reporting it.
+   */
   readonly dropped: number | null;
 }
 
@@ -99,23 +105,26 @@ export interface CaptureState {
 export interface Message {
   /** The protocol's own name for it, e.g. `vote_request`. */
   readonly name: string;
-  /** What it says, e.g. `pre-vote, term 8`. Can be empty. */
+  /** Its contents, e.g. `pre-vote, term 8`. Can be empty. */
   readonly text: string;
-  /** `routine` is sent all the time, and folded. `election` stands out. */
+  /** `routine` messages are sent all the time, and are folded in diagrams. `election` messages are highlighted. */
   readonly kind: 'routine' | 'election' | 'other';
-  /** What the sender must be to send it, e.g. `leader, term 9`. */
+  /** The role that the message implies for its sender, e.g. `leader, term 9`. */
   readonly role?: {
     readonly text: string;
     readonly glyph: 'leader' | 'candidate' | 'voter';
-    /** Never falls for one sender. A message with a lower one was held back, and tells nothing new. */
+    /**
+     * Never decreases for one sender. A message with a lower value was delayed, and says nothing about the present
+     * role.
+     */
     readonly order: number;
   };
 }
 
-/** An arrow of a sequence diagram. Only a `role` that is new for its sender is set. */
+/** An arrow of a sequence diagram. `role` is only set if it is new for the sender. */
 export interface MessageRow extends Message, Pick<PacketRow, 'micros' | 'from' | 'to'> {
   readonly type: 'message';
-  /** `PacketRow.number` of its end. */
+  /** `PacketRow.number` of the packet in which the message ends. */
   readonly packet: number;
   /** `lost`: it was sent into a known cut. `resent`: TCP has sent it again, for another reason. */
   readonly fate: 'lost' | 'resent' | null;
@@ -123,7 +132,7 @@ export interface MessageRow extends Message, Pick<PacketRow, 'micros' | 'from' |
   readonly ackedMicros: number | null;
 }
 
-/** Routine messages that follow each other. */
+/** A run of consecutive routine messages, folded into one row. */
 export interface FoldRow {
   readonly type: 'fold';
   readonly micros: number;
@@ -133,7 +142,7 @@ export interface FoldRow {
   readonly among: readonly string[];
 }
 
-/** The messages of one service. */
+/** The sequence diagram of one service's messages. */
 export interface Sequence {
   /** The columns, sorted by name. */
   readonly parties: readonly string[];
@@ -142,16 +151,16 @@ export interface Sequence {
   readonly earlier: number;
 }
 
-/** The whole text of a packet that only acknowledges. */
+/** The `text` of a packet that is only a TCP acknowledgement. */
 export const ackText = 'ACK';
 
-/** A part of a pcap file. `next` asks for the following one, and is null after the last. */
+/** A chunk of a pcap file. `next` is the value with which to request the following one, and is null after the last. */
 export interface FilePart {
   readonly base64: string;
   readonly next: number | null;
 }
 
-/** A capture of the app that has ended. */
+/** The stored record of a finished capture of the app. */
 export const storedCapture = v.object({
   lab: v.string(),
   at: v.number(),

@@ -6,8 +6,8 @@ import { requestInput } from './request.ts';
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 
 /**
- * `easy`: one trouble, which a restart may repair. `medium`: one that outlasts a restart of all nodes. `hard`: such a
- * one, and an outage.
+ * The difficulty levels of challenges. `easy`: one trouble, which a restart may repair. `medium`: one that survives a
+ * restart of all nodes. `hard`: such a trouble, plus an outage.
  */
 export const levels = ['easy', 'medium', 'hard'] as const;
 export type Level = (typeof levels)[number];
@@ -19,7 +19,7 @@ export const challengeInput = v.strictObject({
   ...v.pick(requestInput, ['recipe', 'recipeVersion', 'name', 'on']).entries,
   /** Default: the lowest one that the recipe has. */
   level: v.optional(v.picklist(levels)),
-  /** Default: that of a challenge which is not solved yet. */
+  /** Default: the seed of a challenge that is not solved yet. */
   seed: v.optional(v.pipe(v.number(), v.integer(), v.minValue(seedLimits.min), v.maxValue(seedLimits.max))),
 });
 export type ChallengeInput = v.InferOutput<typeof challengeInput>;
@@ -40,9 +40,9 @@ export interface Hint {
   readonly lines: readonly string[];
 }
 
-/** What was done to the lab. */
+/** A trouble that was staged in the lab, as it is revealed at the end. */
 export const cause = v.object({
-  /** Of its trouble. */
+  /** The trouble's name. */
   name: v.string(),
   title: v.string(),
   /** The warning that Quorate has hidden. */
@@ -52,26 +52,32 @@ export const cause = v.object({
 });
 export type Cause = v.InferOutput<typeof cause>;
 
-/** A command of the learner, with masked secrets. Without a node, it is the title of a change through Quorate. */
+/**
+ * A command that the learner has typed, with masked secrets. Without a node, `text` is the title of a change made
+ * through Quorate.
+ */
 export const typedCommand = v.object({ at: v.number(), node: v.nullable(v.string()), text: v.string() });
 export type TypedCommand = v.InferOutput<typeof typedCommand>;
 
-/** One of the three things that solve a challenge. */
+/** One of the three conditions that solve a challenge. */
 export const goal = v.object({
   id: v.picklist(['client', 'margin', 'data']),
   text: v.string(),
-  /** Null before the first check, and if it could not be told. */
+  /** Null before the first check, and if the check was inconclusive. */
   isMet: v.nullable(v.boolean()),
-  /** Why not, without naming the cause. Can be empty. */
+  /** Why the goal is not met, without naming the cause. Can be empty. */
   seen: v.string(),
 });
 export type Goal = v.InferOutput<typeof goal>;
 
-/** Whether the last check has found the data from before erased. */
+/** Whether the last check found that the lab's original data was erased. */
 export const hasErased = (goals: readonly Goal[]): boolean =>
   goals.some(({ id, isMet }) => id === 'data' && isMet === false);
 
-/** A challenge that has ended. `left`: its lab was destroyed, or it was started again. */
+/**
+ * The stored record of a challenge that has ended. The outcome `left` means that its lab was destroyed, or it was
+ * started again.
+ */
 export const storedChallenge = v.object({
   lab: v.string(),
   at: v.number(),
@@ -84,7 +90,7 @@ export const storedChallenge = v.object({
   hints: v.number(),
   checks: v.number(),
   hasErased: v.boolean(),
-  /** Empty if it was left, so that it can be tried again. */
+  /** Empty if the challenge was left, so that it can be tried again. */
   causes: list(cause),
 });
 export type StoredChallenge = v.InferOutput<typeof storedChallenge>;
@@ -98,13 +104,13 @@ export interface ChallengeView {
   readonly state: 'starting' | 'failed' | 'running' | 'solved' | 'given-up';
   /** Why it could not be set up. */
   readonly error: Pick<WireError, 'message'> | null;
-  /** When the learner got it. */
+  /** When the challenge was handed to the learner. */
   readonly at: Millis;
   /** What a user would report. Empty until it runs. */
   readonly report: string;
   readonly goals: readonly Goal[];
   readonly checkedAt: Millis | null;
-  /** Those that were asked for. */
+  /** The hints that the learner has requested. */
   readonly hints: readonly Hint[];
   /** Null until it is solved or given up. */
   readonly ending: {

@@ -6,17 +6,17 @@ import type { Problem } from '../walkthrough/walkthrough.ts';
  */
 export const largestFile = 128 * 1024;
 
-/** What a file of the user is, and everything that is wrong with it. */
+/** The result of validating a user's file: what kind it is, and everything that is wrong with it. */
 export interface CheckedFile {
   /** Null if Quorate does not read such files. */
   readonly kind: 'lab file' | 'preseed' | 'walkthrough' | 'experiment' | null;
   /** In the order of the file. */
   readonly problems: readonly Problem[];
-  /** What may not be meant as it is read. The file can be used all the same. */
+  /** Parts that may be read differently than the user meant. The file can still be used. */
   readonly warnings?: readonly Problem[];
   /** What was assumed about the file, e.g. its encoding. */
   readonly notes: readonly string[];
-  /** Of a walkthrough or an experiment without mistakes, e.g. `3 steps, 1 command, 2 checks`. */
+  /** The size of a valid walkthrough or experiment, e.g. `3 steps, 1 command, 2 checks`. */
   readonly size?: string;
   /**
    * The lab that it describes, as far as it can be read. For a file of another program, the most similar lab. Null if

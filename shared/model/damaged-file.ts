@@ -1,4 +1,4 @@
-/** A file of the user's state folder that could not be read whole, and was kept aside. */
+/** A file in the user's state folder that could not be read completely, and was set aside. */
 export interface DamagedFile {
   /** The name it had, e.g. `drills.jsonl`. */
   readonly name: string;

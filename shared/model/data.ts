@@ -6,7 +6,7 @@ import { fileName, relativePath, uploadLimits } from './upload.ts';
 export const dataFeatures = ['archives', 'several-files', 'add'] as const;
 export type DataFeature = (typeof dataFeatures)[number];
 
-/** Begins a load of these files and folders, or without any a save. */
+/** The request that begins a load of these files and folders or, if there are no inputs, a save. */
 export const dataRequest = v.strictObject({
   lab: v.string(),
   inputs: v.pipe(v.array(v.strictObject({ name: fileName, isFolder: v.boolean() })), v.maxLength(uploadLimits.names)),
@@ -17,7 +17,7 @@ export const dataRequest = v.strictObject({
 });
 export type DataRequest = v.InferOutput<typeof dataRequest>;
 
-/** Names a save or a load that `data.open` has begun. */
+/** Identifies a save or a load that `data.open` has begun. */
 export const transferId = v.strictObject({ id: v.string() });
 
 /** The next bytes of the user's files. */
@@ -34,7 +34,7 @@ export interface DataCount {
   /** The product's own name for the kind, e.g. a table. */
   readonly kind: string;
   readonly count: number;
-  /** Both in words, e.g. `31 switches`. */
+  /** The count and kind as text, e.g. `31 switches`. */
   readonly text: string;
 }
 
@@ -56,7 +56,7 @@ export interface DataError {
   readonly losesData: boolean;
 }
 
-/** What a file has. */
+/** A summary of what a data file contains. */
 export interface DataContents {
   /** The kind of file, e.g. `clustered database, schema 7.0.0`. */
   readonly format: string;
@@ -90,19 +90,19 @@ export interface SavedData extends DataContents {
   readonly database: string;
 }
 
-/** E.g. `31 switches and 600 ports`. */
+/** Formats counts, e.g. `31 switches and 600 ports`. */
 export const countWords = (counts: readonly DataCount[]): string =>
   counts.length === 0 ? 'nothing' : listed(counts.map(({ text }) => text));
 
-/** E.g. `schema.sql and rows.sql`, or `a.sql and 11 more files`. */
+/** Formats the names of the user's files, e.g. `schema.sql and rows.sql`, or `a.sql and 11 more files`. */
 export const inputWords = (names: readonly string[]): string =>
   names.length <= 3 ? listed(names) : `${names[0]} and ${names.length - 1} more files`;
 
-/** E.g. `shop.sql:12: relation "orders" does not exist`. */
+/** Formats an error, e.g. `shop.sql:12: relation "orders" does not exist`. */
 export const errorWords = ({ file, line, message }: DataError): string =>
   `${file}${line === null ? '' : `:${line}`}${file === '' ? '' : ': '}${message}`;
 
-/** E.g. `2 errors that lose data`. */
+/** Formats a number of errors, e.g. `2 errors that lose data`. */
 export const errorCountWords = (count: number, losesData: boolean): string =>
   `${count} ${plural(count, 'error that loses', 'errors that lose')} ${losesData ? 'data' : 'no data'}`;
 
@@ -115,7 +115,7 @@ interface StoppedLoad {
   readonly steps: readonly { readonly id: string }[];
 }
 
-/** What is certain after a load that has failed or was cancelled. */
+/** Says which data the lab has after a load that has failed or was cancelled. */
 export function afterStoppedLoad({ lab, state, steps }: StoppedLoad): string {
   if (state !== 'undone') return `${lab} has either its earlier data or all that the file brings, never a mix.`;
   const wasRolledBack = steps.some(({ id }) => id.startsWith(`${rollbackStepId}:`));

@@ -2,37 +2,47 @@ import type { NeededFollowers, NeededPart, Prediction } from './dependencies.ts'
 import type { Observed } from './observed.ts';
 import type { Advice } from '../verdict/remedy.ts';
 
-/** How the copies of a database agree, and what its users call things. */
+/**
+ * How a database replicates and chooses its leader, and the product's terms for that. Quorate's verdict depends only on
+ * these traits, not on the product.
+ */
 export interface Traits {
   /**
-   * `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager
-   * promotes another.
+   * `majority`: voters elect a leader. `promotion`: one replica accepts writes, and an administrator or a cluster
+   * manager promotes another.
    */
   readonly decides: 'majority' | 'promotion';
   /** Shown beside the title, e.g. `dqlite`, `streaming`. */
   readonly label: string;
   readonly words: RoleWords;
   /**
-   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that
-   * no node runs any more is reported. Otherwise the replicas that vote are counted while there is no list.
+   * Set if every server reports the list of voters (`servers`). The quorum is then unknown without that list, and a
+   * listed server that no node runs any more is reported. Otherwise the replicas that vote are counted while there is
+   * no list.
    */
   readonly listsVoters?: true;
-  /** Every voter of the majority takes writes, and none leads. A `candidate` is outside the group. */
+  /** Set if every voter of the majority accepts writes, and none leads. A `candidate` is then outside the group. */
   readonly leaderless?: true;
-  /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
+  /**
+   * Set if the voters are configured before the first election. Otherwise a second voter proves that there was a
+   * leader.
+   */
   readonly startsWithAllVoters?: true;
   /**
-   * Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can
-   * use any one.
+   * Set if every server accepts the writes of clients and forwards them to the leader. Clients can then write as long
+   * as they can use any server.
    */
   readonly forwardsWrites?: true;
-  /** The product decides which members vote, so a new member may get no vote. */
+  /** Set if the product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
-  /** A group only forms if each member reaches every other one. Otherwise it is enough that all reach the leader. */
+  /**
+   * Set if a group only forms when each member reaches every other one. Otherwise it is enough that all reach the
+   * leader.
+   */
   readonly needsAllLinks?: true;
   /**
-   * Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take
-   * longer.
+   * The range in milliseconds of the random time that is added to the election timer. A candidate starts again if the
+   * votes take longer.
    */
   readonly electionSpread?: number;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
@@ -41,23 +51,23 @@ export interface Traits {
   readonly lagSource?: string;
 }
 
-/** The words of a product, as they stand in the middle of a sentence. */
+/** A product's names for roles, as they appear in the middle of a sentence. */
 export interface RoleWords {
-  /** The copy that takes the writes: `leader`, `primary`, `active`. */
+  /** The replica that accepts writes: `leader`, `primary`, `active`. */
   readonly leader: string;
   /** The plural of `leader`. Missing if that is an adjective. */
   readonly leaders?: string;
-  /** Any other copy: `follower`, `standby`, `backup`. Its plural ends with an s. */
+  /** Any other replica: `follower`, `standby`, `backup`. Its plural ends with an s. */
   readonly follower: string;
-  /** What counts the leaders: `term`, `timeline`. */
+  /** The counter that increases with each new leader: `term`, `timeline`. */
   readonly term: string;
-  /** The same with its preposition: `in term`, `on timeline`. */
+  /** The name of that counter with its preposition: `in term`, `on timeline`. */
   readonly inTerm: string;
   /** The heading for `serverId`, e.g. `Server ID`. */
   readonly id: string;
 }
 
-/** The words of the Raft paper. Products replace those that they do not use. */
+/** The terms of the Raft paper. Products replace those that they do not use. */
 export const raftWords: RoleWords = {
   leader: 'leader',
   leaders: 'leaders',
@@ -67,7 +77,7 @@ export const raftWords: RoleWords = {
   id: 'Server ID',
 };
 
-/** A way to replicate. Each product defines its own in its `traits.ts`. */
+/** A replication method. Each product defines its own in its `traits.ts`. */
 export interface Replication {
   /** How it replicates, for scripts, e.g. `dqlite`. Quorate itself decides by `traits`. */
   readonly protocol: string;
@@ -82,27 +92,27 @@ export interface DatabaseInfo extends Replication {
   readonly title: string;
   /** Short name on cards, e.g. `OVN NB`. */
   readonly short: string;
-  /** Without them, a fault of a single port does not count. */
+  /** The ports of its servers. If they are missing, a link fault on a single port is not taken into account. */
   readonly ports?: Ports;
 }
 
 /** Where the servers of a database listen, on the first network of the lab. */
 export interface Ports {
-  /** For elections and replication. The port in the `address` of a voter replaces it. */
+  /** The port for elections and replication. The port in the `address` of a voter overrides it. */
   readonly peers: number;
-  /** For clients. Missing if it has none. */
+  /** The port for clients. Missing if it has none. */
   readonly clients?: number;
   /** The role of the network that clients use instead, in labs that have it. */
   readonly clientNetwork?: string;
 }
 
-/** Whether a majority decides. */
+/** Whether a database is quorum-based: a majority of voters elects its leader. */
 export const hasVotes = ({ traits }: Pick<Replication, 'traits'>): boolean => traits.decides === 'majority';
 
 /**
- * The kind of a replica, as its glyph shows it. `active`: leads a database without votes. `none`: the node
- * responds but has no copy. `gone`: its node has ended. `stopped`: its node is running, but the server is not.
- * `frozen`: its node is paused. `unknown`: it did not respond in time.
+ * The state of a replica, as its icon shows it. `active`: leads a database without votes. `none`: the node responds but
+ * has no replica. `gone`: its node has stopped. `stopped`: its node is running, but the server is not. `frozen`: its
+ * node is paused. `unknown`: it did not respond in time.
  */
 export type ReplicaKind =
   | 'leader'
@@ -119,9 +129,9 @@ export type ReplicaKind =
   | 'none';
 
 /**
- * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its copy
- * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product.
- * `damaged`: its server cannot start.
+ * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its replica
+ * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product. `damaged`:
+ * its server cannot start.
  */
 export interface Impairment extends Advice {
   /** The kind of the problem. */
@@ -132,7 +142,7 @@ export interface Impairment extends Advice {
   readonly waitsFor?: string;
 }
 
-/** Why clients cannot write to a database though one copy is active. */
+/** Why clients cannot write to a database although one replica is active. */
 export interface Outage {
   /** The reason, without a full stop, e.g. `VirtualIP is on no node`. */
   readonly why: string;
@@ -142,7 +152,7 @@ export interface Outage {
   readonly initial?: true;
 }
 
-/** A write that was tried on the way that clients take. */
+/** The result of a trial write over the route that clients use. */
 export interface ClientCheck {
   /** The node of the client. */
   readonly from: string;
@@ -152,12 +162,14 @@ export interface ClientCheck {
   readonly works: boolean;
 }
 
-/** The copy of one database on one node, as reported by that node. Unknown values are null. */
+/** One node's copy of a database, as reported by that node. Unknown values are null. */
 export interface Replica extends Observed {
   /** Short name of its node. */
   readonly node: string;
   readonly kind: ReplicaKind;
-  /** The word of the software, e.g. `leader`, `follower`, `candidate`, `voter`, `stand-by`. Null while unknown. */
+  /**
+   * The role as the software names it, e.g. `leader`, `follower`, `candidate`, `voter`, `stand-by`. Null while unknown.
+   */
   readonly role: string | null;
   /**
    * The status as the software prints it, e.g. `cluster member`, `disconnected from the cluster (election
@@ -166,16 +178,16 @@ export interface Replica extends Observed {
   readonly status: string | null;
   /** Whether the server reports that it is connected to a majority (`_Server.Database.connected`). */
   readonly connected: boolean | null;
-  /** Whether it is the leader, or the copy that takes the writes. */
+  /** Whether it is the leader, or the replica that accepts writes. */
   readonly leads: boolean | null;
   /**
-   * Whether its files would make it take writes at its next start. Only set while its server is down, and if the files
-   * can be read.
+   * Whether its files would make it accept writes at its next start. Only set while its server is down, and if the
+   * files can be read.
    */
   readonly startsLeading?: boolean;
   /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
-  /** The Raft term, or what else counts the leaders (`traits.words.term`). */
+  /** The Raft term, or the product's equivalent, such as a timeline (`traits.words.term`). */
   readonly term: number | null;
   /** Index of the last applied log entry. */
   readonly index: number | null;
@@ -187,7 +199,10 @@ export interface Replica extends Observed {
   readonly serverId: string | null;
   /** Id of the cluster that it belongs to, as printed. */
   readonly clusterId: string | null;
-  /** It is in another cluster than the rest of the lab, so it has no vote in this one, whatever it is there. */
+  /**
+   * Set if it belongs to another cluster than the rest of the lab. It then has no vote in this one, whatever its role
+   * there.
+   */
   readonly foreign?: true;
   /**
    * The engine has disconnected the node from the network of this address, so no peer can reach it, even if
@@ -195,15 +210,18 @@ export interface Replica extends Observed {
    */
   readonly cut?: true;
   /**
-   * The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are
-   * none.
+   * The nodes with a replica that it cannot talk to, because a link is cut in at least one direction. Missing if there
+   * are none.
    */
   readonly cutFrom?: readonly string[];
   /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
   readonly farFrom?: readonly string[];
-  /** The other running nodes whose clients can reach it. Missing if no cut link keeps any from it. */
+  /** The other running nodes whose clients can reach it. Missing if no cut link keeps any client away. */
   readonly reachedBy?: readonly string[];
-  /** It is one of several active copies, but acknowledges no write, because too few backups confirm its commits. */
+  /**
+   * Set if it is one of several active replicas, but acknowledges no write, because too few backups confirm its
+   * commits.
+   */
   readonly commitsWait?: true;
   /**
    * Why the server cannot vote, according to other sources than the server itself. Missing if there is no known
@@ -212,9 +230,11 @@ export interface Replica extends Observed {
   readonly impaired?: Impairment;
   /** The server responds, but refuses to report its state, e.g. without a password. */
   readonly refusesStatus?: true;
-  /** Its status script prints a JSON object that is not a valid status. `status` names the mistake. */
+  /**
+   * Set if its status script prints a JSON object that is not a valid status. `status` then has the validation error.
+   */
   readonly hasInvalidStatus?: true;
-  /** Its status script keeps failing, which says nothing about its vote. */
+  /** Set if its status script keeps failing, so it is unknown whether it votes. */
   readonly mayVote?: true;
   /**
    * Why clients cannot use this server, without a full stop. It still votes or replicates, but writes fail while it
@@ -222,7 +242,7 @@ export interface Replica extends Observed {
    */
   readonly refusesClients?: string;
   /**
-   * Why this copy would not be promoted or elected although nothing is wrong with it, without a full stop, e.g.
+   * Why this replica would not be promoted or elected although nothing is wrong with it, without a full stop, e.g.
    * `node-3 is not a synchronous standby`.
    */
   readonly passedOver?: string;
@@ -241,18 +261,18 @@ export interface Replica extends Observed {
   readonly facts?: readonly {
     /** E.g. `Revision`. */
     readonly label: string;
-    /** As text, also if the script has printed a number. */
+    /** As text, even if the script has printed a number. */
     readonly value: string;
   }[];
-  /** Where a backup copies from. Missing for active copies, and in databases with votes. */
+  /** Where a backup replicates from. Missing for active replicas, and in databases with votes. */
   readonly sync?: Sync;
 }
 
-/** Whether a cut link keeps this server from the one on that node. */
+/** Whether a cut link separates this replica from the one on `node`. */
 export const isCutFrom = (replica: Replica | undefined, node: string): boolean =>
   replica?.cutFrom?.includes(node) === true;
 
-/** A replica of which only the given facts are known. */
+/** Creates a replica from the given facts, with all other fields unknown. */
 export function replicaWith(known: Pick<Replica, 'node' | 'kind'> & Observed & Partial<Replica>): Replica {
   const { node, kind, ...facts } = known;
   return { node, kind, ...unknownFacts, ...facts };
@@ -281,7 +301,7 @@ const unknownFacts = {
 export interface Sync {
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
   readonly from: string;
-  /** Set if it has no source at all. `from` then says so in words. */
+  /** Set if it has no source at all. `from` then says so as text. */
   readonly unset?: true;
   /** The node with this address. Null if no node of the lab has it. */
   readonly node: string | null;
@@ -292,10 +312,11 @@ export interface Sync {
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
   /**
-   * Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is.
+   * Set if its source may be a backup that passes on everything at once (cascading replication). This one is then in
+   * sync if that one is.
    */
   readonly cascades?: true;
-  /** It goes on receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
+  /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
   readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
@@ -304,11 +325,11 @@ export interface Sync {
    * unknown.
    */
   readonly mode?: string;
-  /** Set if commits wait for this copy, or for any of a group that it belongs to. */
+  /** Set if commits wait for this replica, or for any of a group that it belongs to. */
   readonly synchronous?: true;
   /**
-   * Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys
-   * can be compared.
+   * Bytes that another standby has received and this one has not. Only set while no active replica responds, and
+   * standbys can be compared.
    */
   readonly lacks?: number;
 }
@@ -319,7 +340,10 @@ export interface Lag {
   readonly bytes: number;
   /** Age of the newest change that it has applied. Null if it has nothing to apply. */
   readonly seconds: number | null;
-  /** The way of a change to the standby, in this order. Missing if the source does not report it. */
+  /**
+   * The stages that a change passes through on its way to the standby, in order. Missing if the source does not report
+   * them.
+   */
   readonly stages?: readonly LagStage[];
 }
 
@@ -345,31 +369,34 @@ export interface KnownServer {
   readonly role?: string;
 }
 
+/** The observed state of a database, with its replicas. */
 export interface DatabaseView extends DatabaseInfo {
   /** In milliseconds. Null while unknown. */
   readonly electionTimer: number | null;
   /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
   readonly needed?: number;
   /**
-   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as
-   * before. `freezes`: it keeps what runs, but promotes no other copy. Missing if it stops the databases.
+   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as before.
+   * `freezes`: it keeps what runs, but promotes no other replica. Missing if it stops the databases.
    */
   readonly withoutQuorum?: 'continues' | 'freezes';
-  /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
+  /**
+   * The failover manager that promotes replicas in a database without votes, e.g. `Pacemaker`. Missing if promotion is
+   * manual.
+   */
   readonly promotedBy?: string;
   /**
-   * Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes.
+   * Ids of the databases whose quorum the failover manager needs in order to promote. Missing if it needs all that have
+   * votes.
    */
   readonly promotionNeeds?: readonly string[];
-  /**
-   * How many backups that can take over that program has to compare before it promotes one. Missing if one is enough.
-   */
+  /** How many eligible backups the failover manager has to compare before it promotes one. Missing if one is enough. */
   readonly successorsNeeded?: number;
-  /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
+  /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
-   * What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was
-   * not asked.
+   * What the failover manager predicts it would do after the loss of certain nodes. A predicted failure also holds for
+   * every larger set. Missing if it was not queried.
    */
   readonly predictions?: readonly Prediction[];
   /** The programs that its changes need in order to take effect. Missing if there are none. */
@@ -399,7 +426,7 @@ export interface DatabaseView extends DatabaseInfo {
   readonly replicas: readonly Replica[];
 }
 
-/** The database as if nothing of these kinds kept its servers from voting. */
+/** Returns the database with the impairments of these kinds removed from its replicas. */
 export function withoutImpairments(database: DatabaseView, causes: readonly Impairment['cause'][]): DatabaseView {
   const replicas = database.replicas.map((replica) => {
     const { impaired, ...rest } = replica;

@@ -1,11 +1,11 @@
 /**
- * A program without a copy of the database that its changes need in order to take effect. One working instance is
+ * A program that has no replica of the database, but without which its changes take no effect. One working instance is
  * enough.
  */
 export interface NeededPart {
   /** E.g. `northd`. */
   readonly name: string;
-  /** The nodes on which it works, or would take over without anybody's help. */
+  /** The nodes on which it works, or would take over automatically. */
   readonly nodes: readonly string[];
   /** Why it does not work on the other nodes, without a full stop, e.g. `northd is paused on node-2 and node-3`. */
   readonly why?: string;
@@ -15,16 +15,16 @@ export interface NeededPart {
   readonly initial?: true;
 }
 
-/** What the cluster's own manager says it would do without some nodes. */
+/** What the cluster's own failover manager predicts it would do after the loss of some nodes. */
 export interface Prediction {
-  /** Usually one node. */
+  /** The lost nodes; usually one. */
   readonly without: readonly string[];
   /**
    * Why clients could not write then, without a full stop, e.g.
    * `Pacemaker would promote no copy: fencing is not configured`. Missing if they could.
    */
   readonly fails?: string;
-  /** The node whose copy would take the writes. Missing if the manager does not say. */
+  /** The node whose replica would accept writes. Missing if the manager does not say. */
   readonly active?: string;
 }
 

@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { listed } from '../text/sentences.ts';
 
-/** The setting of a lab that every fault of a disk needs, apart from a wipe. */
+/** The key of the lab setting that every disk fault needs, apart from a wipe. */
 export const diskFaultsKey = 'diskFaults';
 
-/** How much longer a sync can be made to take. */
+/** The range of the delay that can be added to each sync. */
 export const slowDisk = { unit: 'ms', min: 1, max: 60_000 } as const;
 
 /** The faults of one disk that last until they are healed. */
@@ -38,7 +38,7 @@ export const diskBreak = v.strictObject({
   force: v.optional(v.boolean()),
 });
 
-/** E.g. `is slow (300 ms for each sync) and is full`, after "The disk". */
+/** Describes disk faults, to follow "The disk", e.g. `is slow (300 ms for each sync) and is full`. */
 export const diskWords = ({ slowMs, full, errors }: DiskFaults): string =>
   listed([
     ...(slowMs === undefined ? [] : [`is slow (${slowMs} ms for each sync)`]),
@@ -46,10 +46,10 @@ export const diskWords = ({ slowMs, full, errors }: DiskFaults): string =>
     ...(errors ? ['fails each sync'] : []),
   ]);
 
-/** The worst of its faults in two words. */
+/** Labels a disk with its worst fault, in two words. */
 export const diskLabel = ({ full, errors }: DiskFaults): string => `disk ${errors ? 'fails' : full ? 'full' : 'slow'}`;
 
-/** What such a change is called. @param nodes in words */
+/** Returns the title of the change that injects a disk fault. @param nodes the formatted names of the nodes */
 export function diskTitle(fault: DiskFault, nodes: string): string {
   if (fault.is === 'bad') {
     const slow = fault.slowMs === undefined ? [] : [`slow (${fault.slowMs} ms for each sync)`];

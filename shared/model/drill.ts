@@ -8,7 +8,7 @@ import type { Millis } from './observed.ts';
 export const faults = ['kill', 'pause', 'cut', 'process'] as const;
 export type Fault = (typeof faults)[number];
 
-/** Time limits of a drill, in seconds after the fault. */
+/** The range and default of a drill's timeout, in seconds after the fault. */
 export const drillLimit = { unit: 's', min: 5, usual: 120, max: 600 } as const;
 
 /** The input of a drill. `target` is the name of a node, or a role (`role-words.ts`). */
@@ -17,7 +17,7 @@ export const drillInput = {
   target: v.optional(v.pipe(v.string(), v.maxLength(63)), 'leader'),
   /** Whether to bring the broken node back at the end, and to check the writes again. */
   restore: v.optional(v.boolean(), false),
-  /** Whether to go on although data of the user would be lost. */
+  /** Whether to continue even if the user's data would be lost. */
   force: v.optional(v.boolean()),
   limit: v.optional(
     v.pipe(v.number(), v.integer(), v.minValue(drillLimit.min), v.maxValue(drillLimit.max)),
@@ -25,6 +25,7 @@ export const drillInput = {
   ),
 } as const;
 
+/** The validated input of a drill, with its defaults filled in. `limit` is its timeout in seconds. */
 export interface DrillAsked {
   readonly fault: Fault;
   readonly target: string;
@@ -46,11 +47,11 @@ export interface Lap {
   readonly ms: number;
 }
 
-/** One write of the canary, or one ping. */
+/** One write of the canary (the drill's test client), or one ping. */
 export interface Tick {
   /** When it was sent, in milliseconds after the fault. */
   readonly ms: number;
-  /** Milliseconds until the response or the time limit. Null while there is no response. */
+  /** Milliseconds until the response or the timeout. Null while there is no response. */
   readonly took: number | null;
   /** Whether the server acknowledged it. Null while there is no response. */
   readonly ok: boolean | null;
@@ -65,12 +66,12 @@ export interface LostWrite {
   readonly node?: string;
 }
 
-/** The numbers of the writes of the client on one node. */
+/** The counts of the writes of the client on one node. */
 export interface DrillClient {
   readonly node: string;
   readonly acknowledged: number;
   readonly refused: number;
-  /** Without an answer in time. */
+  /** Writes that got no response in time. */
   readonly unknown: number;
   /** Null until the writes were checked. */
   readonly lost: number | null;
@@ -83,8 +84,8 @@ export interface ReadState {
 }
 
 /**
- * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: writes did not work
- * again or the roles were not stable within the time limit.
+ * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: writes did not work again, or
+ * the roles were not stable, before the timeout.
  */
 export type Outcome = 'recovered' | 'uninterrupted' | 'limit';
 
@@ -110,7 +111,7 @@ export interface DrillView {
   readonly lab: string;
   /** Kind of the recipe, so that drills of different recipes can be compared. */
   readonly recipe: string;
-  /** How clients reach the servers, if the recipe has several ways, e.g. `vip` or `haproxy`. */
+  /** How clients reach the servers, if the recipe has several routes, e.g. `vip` or `haproxy`. */
   readonly way?: string;
   readonly fault: Fault;
   readonly target: { readonly asked: string; readonly node: string; readonly led: boolean };
@@ -124,7 +125,7 @@ export interface DrillView {
   readonly stoppedAt?: Millis;
   /** In chronological order. */
   readonly laps: readonly Lap[];
-  /** Those of the canary. Only `lost` is about all clients. */
+  /** The canary's writes. Only `lost` covers all clients. */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
@@ -174,7 +175,7 @@ export function returnsActive({ fault, restored, remedy }: Pick<DrillView, 'faul
   return fault !== 'process' && !restored && remedy.some(({ on }) => on !== 'engine');
 }
 
-/** How many writes of all clients were acknowledged. */
+/** Counts the acknowledged writes of all clients. */
 export function acknowledgedIn({ writes, clients = [] }: Pick<DrillView, 'writes' | 'clients'>): number {
   return clients.reduce((sum, { acknowledged }) => sum + acknowledged, writes.acknowledged);
 }
@@ -206,7 +207,7 @@ export const storedDrill = v.object({
 });
 export type StoredDrill = v.InferOutput<typeof storedDrill>;
 
-/** The result to store for a drill. Null if it did not finish. */
+/** Builds the result to store for a drill. Null if it did not finish. */
 export function storedResult(drill: DrillView): StoredDrill | null {
   const { lab, recipe, way, fault, target, at, outcome, writes } = drill;
   if (at === null || outcome === null) return null;

@@ -29,14 +29,14 @@ export interface EngineNote {
   readonly fix: string;
 }
 
-/** Somewhere labs can run. */
+/** An engine target: a container engine on which labs can run. */
 export interface PlaceInfo {
   /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
   readonly name: string;
-  /** For people, e.g. `Docker`. */
+  /** The name to display, e.g. `Docker`. */
   readonly title: string;
   /** Whether labs run there if nothing else is chosen. */
   readonly isDefault: boolean;
-  /** Only if it was asked for. */
+  /** Only set if it was requested. */
   readonly health?: EngineHealth;
 }

@@ -1,10 +1,14 @@
 import type { Observed } from './observed.ts';
 
-/** The facts that code looks for. `placement`: why an object is on its node. `server`: how a load balancer sees one. */
+/**
+ * The ids of the facts that code looks up. `placement`: why an object is on its node. `server`: how a load balancer
+ * sees a server.
+ */
 export type FactId = 'address' | 'database' | 'clone' | 'constraints' | 'placement' | 'server';
 
+/** A labelled detail about an entity or a member. */
 export interface Fact {
-  /** Missing if it is only shown. */
+  /** Missing if the fact is only displayed. */
   readonly id?: FactId;
   /** What `value` is made of, in the product's own words, if code needs that. */
   readonly parts?: Readonly<Record<string, string>>;
@@ -12,7 +16,7 @@ export interface Fact {
   readonly label: string;
   /** E.g. `rack-1`. */
   readonly value: string;
-  /** It says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
+  /** Set if it says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
   readonly explains?: true;
 }
 

@@ -3,14 +3,14 @@ import type { Problem } from '../walkthrough/walkthrough.ts';
 import type { LinkInput } from './link.ts';
 
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
-const orNull = v.nullable(v.number());
+const nullableNumber = v.nullable(v.number());
 
 /** Seeds are whole numbers from 0 to this. */
 export const maxSeed = 2 ** 32 - 1;
 
 /** Where the schedule of an experiment comes from. */
 export const experimentSource = v.union([
-  /** One that is part of Quorate, e.g. `split-brain`. */
+  /** An experiment that ships with Quorate, e.g. `split-brain`. */
   v.strictObject({ shipped: v.pipe(v.string(), v.maxLength(200)) }),
   /** A file of the user. `content` is in Base64, because the backend finds out the encoding of the text. */
   v.strictObject({ content: v.pipe(v.string(), v.maxLength(1_048_576)), fileName: v.string() }),
@@ -19,13 +19,14 @@ export const experimentSource = v.union([
 ]);
 export type ExperimentSource = v.InferOutput<typeof experimentSource>;
 
+/** The request to run an experiment. */
 export interface ExperimentAsked {
   readonly source: ExperimentSource;
   /** Whether an action may erase data that the test clients did not write. */
   readonly force: boolean;
 }
 
-/** An experiment that is part of Quorate. */
+/** The description of an experiment that ships with Quorate. */
 export interface ExperimentCard {
   readonly name: string;
   readonly title: string;
@@ -33,7 +34,8 @@ export interface ExperimentCard {
 }
 
 /**
- * The first fault of a schedule with the nodes that it would hit now, for a forecast. What later ones do depends on it.
+ * The first fault of a schedule with the nodes that it would hit now, for a forecast. Later faults cannot be forecast,
+ * because their effect depends on this one.
  */
 export type FirstFault = { readonly title: string } & (
   | { readonly lost: readonly string[] }
@@ -42,7 +44,7 @@ export type FirstFault = { readonly title: string } & (
 
 /** What an experiment would do in a lab. */
 export interface ExperimentPreview extends ExperimentCard {
-  /** The schedule in words, e.g. `Isolate the leader`, `Wait 10 s`. */
+  /** The schedule as text, e.g. `Isolate the leader`, `Wait 10 s`. */
   readonly steps: readonly string[];
   /** The sum of its waits, in ms. */
   readonly waits: number;
@@ -50,13 +52,13 @@ export interface ExperimentPreview extends ExperimentCard {
   readonly firstFault: FirstFault | null;
   /** Whether it can make one node's data replace another's. Only then does `force` matter. */
   readonly mayErase: boolean;
-  /** All mistakes of the file, also those that depend on the lab. It can only be started without any. */
+  /** All validation errors of the file, including those that depend on the lab. It can only be started without any. */
   readonly problems: readonly Problem[];
 }
 
 /**
- * What the client of a write was told. `refused`: it was not sent, or the server said no. `unknown`: there was no
- * answer in time, so it can exist or not.
+ * The result of a write, as its client saw it. `refused`: it was not sent, or the server rejected it. `unknown`: there
+ * was no response in time, so it may or may not exist.
  */
 export const writeResults = ['acknowledged', 'refused', 'unknown'] as const;
 export type WriteResult = (typeof writeResults)[number];
@@ -73,12 +75,13 @@ const faultSpan = v.object({
   title: v.string(),
   nodes: list(v.string()),
   /**
-   * When its first command was started, and when its last one had returned. It took effect in between. Null until then.
+   * When its first command was started (`from`), and when its last one had returned (`inPlace`, null until then). It
+   * took effect in between.
    */
   from: v.number(),
-  inPlace: orNull,
+  inPlace: nullableNumber,
   /** When it was ended. Null while it lasts. */
-  to: orNull,
+  to: nullableNumber,
 });
 export type FaultSpan = v.InferOutput<typeof faultSpan>;
 
@@ -87,7 +90,7 @@ const counts = {
   refused: v.number(),
   unknown: v.number(),
   /** Acknowledged, and missing at the end. Null until that was checked, or if it could not be. */
-  lost: orNull,
+  lost: nullableNumber,
 };
 
 const clientSummary = v.object({
@@ -95,20 +98,22 @@ const clientSummary = v.object({
   /** The address that it uses, e.g. `tcp:172.28.31.11:6641`. */
   server: v.string(),
   ...counts,
-  /** Of its acknowledged writes, in ms. Null if there were none. */
+  /** The latency of its acknowledged writes, in ms. Null if there were none. */
   latency: v.nullable(v.object({ median: v.number(), p99: v.number(), max: v.number() })),
   /** The message of its last write that was not acknowledged. */
   why: v.nullable(v.string()),
   /** Numbers of reads that were answered, and that were not. */
   reads: v.number(),
   failedReads: v.number(),
-  /** Reads that lacked a lasting write which was acknowledged before they began. Null like `lost`. */
-  staleReads: orNull,
+  /**
+   * Reads that missed a write which was acknowledged before they began, and was not lost later. Null while `lost` is.
+   */
+  staleReads: nullableNumber,
   /**
    * The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was
    * stale.
    */
-  maxAge: orNull,
+  maxAge: nullableNumber,
 });
 export type ClientSummary = v.InferOutput<typeof clientSummary>;
 
@@ -147,7 +152,7 @@ export const experimentView = v.object({
   /** Title of the database that is written to. */
   database: v.string(),
   /** When the clients began to write, in milliseconds since 1970. Null before that. */
-  at: orNull,
+  at: nullableNumber,
   /** How long they have written. */
   duration: v.number(),
   /** Null until the writes were checked. */
@@ -159,28 +164,28 @@ export const experimentView = v.object({
   faults: list(faultSpan),
   writes: v.object({
     ...counts,
-    /** How many of the unknown and of the refused writes exist. Null like `lost`. */
-    unknownPresent: orNull,
-    refusedPresent: orNull,
+    /** How many of the unknown and of the refused writes exist. Null while `lost` is. */
+    unknownPresent: nullableNumber,
+    refusedPresent: nullableNumber,
   }),
   /**
-   * The lost writes, in runs without a lasting write between them: their numbers, and when the first and the last were
-   * acknowledged.
+   * The lost writes, grouped into runs with no surviving write between them: their numbers, and when the first and the
+   * last were acknowledged.
    */
   lost: list(v.object({ node: v.string(), count: v.number(), first: v.number(), last: v.number(), ...span })),
-  /** The times of more than a second in which no client had a write acknowledged that was not lost later. */
+  /** The periods of more than a second in which no client had a write acknowledged that survived. */
   gaps: list(v.object(span)),
   clients: list(clientSummary),
   /** The nodes whose servers were read at the end. */
   readFrom: list(v.string()),
   /**
-   * For the plot. In long experiments, each stands for its close neighbours with the same result, and is the slowest of
-   * them.
+   * The writes for the plot. In long experiments, each stands for its close neighbours with the same result, and is the
+   * slowest of them.
    */
   points: list(writePoint),
   /** The stale reads, thinned out in the same way. */
   stale: list(v.object({ node: v.string(), ms: v.number(), age: v.number() })),
-  /** What could not be put back or removed, a sentence for each. */
+  /** What could not be restored or removed, a sentence for each. */
   left: list(v.string()),
 });
 export type ExperimentView = v.InferOutput<typeof experimentView>;
@@ -215,17 +220,17 @@ export const storedExperiment = v.object({
   verdict,
   complete: v.boolean(),
   ...counts,
-  staleReads: orNull,
-  maxAge: orNull,
+  staleReads: nullableNumber,
+  maxAge: nullableNumber,
   /** The sum of the gaps, and the longest one. */
   withoutWrites: v.number(),
   longestGap: v.number(),
   /** The median latency of the client with most acknowledged writes. */
-  latency: orNull,
+  latency: nullableNumber,
 });
 export type StoredExperiment = v.InferOutput<typeof storedExperiment>;
 
-/** The figures of an experiment. Null if it has no verdict. */
+/** Extracts the figures to store from an experiment. Null if it has no verdict. */
 export function experimentFigures(view: ExperimentView): StoredExperiment | null {
   const { id, lab, recipe, settings, name, title, seed, at, duration, verdict, complete, writes, clients } = view;
   if (at === null || verdict === null) return null;

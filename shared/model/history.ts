@@ -11,7 +11,7 @@ const times = { startedAt: v.number(), endedAt: v.nullable(v.number()) };
 const row = v.object({
   /** `engine`, or the node that it ran on. */
   on: v.string(),
-  /** As a user would type them, with masked secrets. Several if they were only timed together. */
+  /** The commands as a user would type them, with masked secrets. Several if they were only timed together. */
   lines: v.array(v.string()),
   state: outcome,
   ...times,

@@ -1,14 +1,14 @@
 import * as v from 'valibot';
 
 /**
- * What faults can mean for writes, the worst first. `split`: several copies take them. `some`: only some fail.
+ * What faults can mean for writes, the worst first. `split`: several replicas accept them. `some`: only some fail.
  * `no-effect`: they are stored, but a program that acts on them does not work. `election`: they wait for a leader.
- * `possible`: nothing is in their way.
+ * `possible`: nothing prevents them.
  */
 export const writeEffects = ['split', 'stopped', 'some', 'no-effect', 'election', 'possible', 'unknown'] as const;
 export type WriteEffect = (typeof writeEffects)[number];
 
-/** A time in which a lab had faults, as far as the app has observed it. */
+/** The stored record of an incident: a period in which a lab had faults, as far as the app has observed it. */
 export const storedIncident = v.object({
   lab: v.string(),
   /** When the first fault was seen. */
@@ -17,9 +17,9 @@ export const storedIncident = v.object({
   until: v.number(),
   /** Whether the lab was then seen without faults. */
   isRepaired: v.boolean(),
-  /** It has ended because a new fault began, when none of its own was left. */
+  /** Set if it ended because a new fault began when none of its own remained. */
   isReplaced: v.optional(v.literal(true)),
-  /** The worst that its headlines have meant. No client has measured it. */
+  /** The worst effect on writes that its headlines have implied. No client has measured it. */
   writes: v.optional(v.picklist(writeEffects)),
   /** E.g. `node-1 was killed`, with the software's own line, if it had one. Oldest first. */
   faults: v.array(

@@ -11,7 +11,7 @@ export interface NetworkView {
   readonly title: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
-  /** The faults of links that act now. Missing if there are none. */
+  /** The link faults that are in effect. Missing if there are none. */
   readonly links?: readonly LinkState[];
 }
 

@@ -32,7 +32,7 @@ export type LabState = 'forming' | 'complete' | 'incomplete' | 'unknown';
 
 /** A snapshot that is being taken. */
 export interface Saving {
-  /** What the headline came from before it. Null if the lab was not observed then. */
+  /** The state from which the headline was computed before the snapshot. Null if the lab was not observed then. */
   readonly before: Pick<LabView, 'state' | 'nodes' | 'databases'> | null;
 }
 
@@ -56,7 +56,7 @@ export interface LabView {
   readonly networks: readonly NetworkView[];
   readonly tunnels: readonly TunnelView[];
   readonly members: readonly MemberView[];
-  /** Each replicated database, with its copies. */
+  /** Each replicated database, with its replicas. */
   readonly databases: readonly DatabaseView[];
   /** OVN's logical network. Its lists are empty for other products. */
   readonly logical: LogicalView;
@@ -71,8 +71,8 @@ export interface LabView {
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
   /**
-   * Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green
-   * then.
+   * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. The headline is not
+   * green then.
    */
   readonly unsettled?: true;
   /** A challenge hides all that the product reports. The view only has what the engine knows. */

@@ -3,8 +3,8 @@ import type { Wanted } from '../amounts/read-amount.ts';
 import type { Millis } from './observed.ts';
 
 /**
- * A fault of what one node sends to another in a network. One direction can have several: for all packets and for
- * single ports, lasting and with an end. A packet suffers all that apply to it.
+ * A fault on the packets that one node sends to another in a network. One direction can have several: for all packets
+ * and for single ports, permanent and timed. All that match a packet apply to it.
  */
 export interface LinkState {
   /** Short name of the sender. */
@@ -15,9 +15,9 @@ export interface LinkState {
   readonly delayMs: number;
   /** Percentage of the frames that are lost. 100 cuts the link. */
   readonly loss: number;
-  /** The delay varies by up to this much in both directions. Frames keep their order. Missing if it does not vary. */
+  /** The delay varies by up to this much, up or down. Frames keep their order. Missing if it does not vary. */
   readonly jitterMs?: number;
-  /** The most kilobits per second. Missing if there is no limit. */
+  /** The rate limit in kilobits per second. Missing if there is none. */
   readonly rateKbit?: number;
   /** The fault only applies to TCP and UDP from or to this port. Missing if it applies to all packets. */
   readonly port?: number;
@@ -31,14 +31,14 @@ export interface LabLink extends LinkState {
   readonly network: string;
 }
 
-/** The largest values that can be asked for. */
+/** The largest values that can be requested. */
 export const linkLimits = { delayMs: 60_000, rateKbit: 1_000_000, port: 65_535, seconds: 86_400 } as const;
 
 /** What users can enter for a fault: in options, in the form and in experiments. `delay` is also for the jitter. */
 export const linkAmounts = {
   delay: { unit: 'ms', min: 0, max: linkLimits.delayMs },
   loss: { unit: '%', min: 0, max: 100, fractions: true },
-  // A number alone would be bits for tc(8), and is more often meant as something else.
+  // A rate needs a unit: tc(8) would read a bare number as bits, which users rarely mean.
   rate: { unit: 'kbit', min: 1, max: linkLimits.rateKbit, needsUnit: true },
   port: { unit: '', min: 1, max: linkLimits.port },
   for: { unit: 's', min: 1, max: linkLimits.seconds, fractions: true },
@@ -48,8 +48,8 @@ const whole = (least: number, most: number) => v.pipe(v.number(), v.integer(), v
 const name = v.pipe(v.string(), v.maxLength(200));
 
 /**
- * One direction as it should be. Without a delay, loss or rate, it is repaired: only `port`, or without a port all its
- * faults.
+ * The requested state of one direction of a link. A request without a delay, loss or rate repairs it: only `port`, or
+ * without a port all its faults.
  */
 export const linkInput = v.strictObject({
   from: name,
@@ -66,8 +66,8 @@ export const linkInput = v.strictObject({
 export type LinkInput = v.InferOutput<typeof linkInput>;
 
 /**
- * After this many seconds the faults end by themselves, also if Quorate has exited. Until then they come on top of
- * lasting ones.
+ * After this many seconds the faults end by themselves, even if Quorate has exited. Until then they apply in addition
+ * to permanent ones.
  */
 export const linkSeconds = v.optional(v.pipe(v.number(), v.minValue(1), v.maxValue(linkLimits.seconds)));
 
@@ -107,20 +107,20 @@ export interface LinksPreview {
   readonly title: string;
   /** The calls of the engine as a user would type them. Empty if nothing would change. */
   readonly lines: readonly string[];
-  /** Whether the image of sidecars has to be built first. */
+  /** Whether the sidecar image has to be built first. */
   readonly buildsImage: boolean;
 }
 
 /**
- * What sidecars need of the kernel: `drop` for cuts and loss, `delay` also for rates and all faults of an underlay, and
- * `capture`.
+ * The kernel features that sidecars need: `drop` for cuts and loss, `delay` also for rates and all faults of an
+ * underlay, and `capture`.
  */
 export const kernelAbilities = ['drop', 'delay', 'capture'] as const;
 
-/** The result of really trying one of them. */
+/** The result of testing one of the {@link kernelAbilities}. */
 export interface KernelCheck {
   readonly ability: (typeof kernelAbilities)[number];
   readonly works: boolean;
-  /** What the program said if it does not work. */
+  /** The program's error message if it does not work. */
   readonly why?: string;
 }

@@ -8,7 +8,8 @@ export type LogLevel = (typeof logLevels)[number];
 export interface LogLine {
   readonly at: Millis;
   /**
-   * The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change.
+   * Set if the line has no timestamp. `at` is then only for sorting: it is the time of the line before, or of the
+   * file's last change.
    */
   readonly untimed?: true;
   readonly node: string;
@@ -25,14 +26,15 @@ export interface LogNote {
   readonly node: string | null;
   /** Whole sentences. */
   readonly text: string;
-  /** False if there is nothing to read. */
+  /** False if nothing has failed, and there is just nothing to read. */
   readonly failed: boolean;
 }
 
 /** A value of the topic `logs`. */
 export interface LogBatch {
   /**
-   * It has the end of every log, and replaces what a client has from before a reconnect. Later ones have the new lines.
+   * True for the first batch, which has the end of every log, and replaces what a client has from before a reconnect.
+   * Later batches have the new lines.
    */
   readonly first: boolean;
   /** Oldest first. */
@@ -44,31 +46,31 @@ export interface LogBatch {
   readonly completeFrom: Millis | null;
 }
 
-/** Most lines that a client keeps, or that wait for a slow one. */
+/** The maximum number of lines that a client keeps, or that are buffered for a slow client. */
 export const mostLogLines = 50_000;
 
-/** Lines of the same time keep their order. */
+/** Sorts lines by time. Lines of the same time keep their order. */
 export const byTime = (lines: readonly LogLine[]): readonly LogLine[] => lines.toSorted((a, b) => a.at - b.at);
 
-/** The later of two values of `completeFrom`. */
+/** Returns the later of two values of `completeFrom`. */
 export const laterOf = (a: Millis | null, b: Millis | null): Millis | null =>
   a === null || b === null ? (a ?? b) : Math.max(a, b);
 
-/** Two batches as one. Beyond {@link mostLogLines}, the oldest lines are dropped. */
+/** Merges two batches into one. Beyond {@link maxLogLines}, the oldest lines are dropped. */
 export function joinLogs(older: LogBatch, newer: LogBatch): LogBatch {
   if (newer.first) return newer;
-  const all = byTime([...older.lines, ...newer.lines]);
-  const lines = all.slice(-mostLogLines);
-  const dropped = all.length > lines.length ? (lines[0]?.at ?? null) : null;
+  const merged = byTime([...older.lines, ...newer.lines]);
+  const lines = merged.slice(-mostLogLines);
+  const oldestKeptAt = merged.length > lines.length ? (lines[0]?.at ?? null) : null;
   return {
     ...newer,
     first: older.first,
     lines,
-    completeFrom: [older.completeFrom, newer.completeFrom, dropped].reduce(laterOf),
+    completeFrom: [older.completeFrom, newer.completeFrom, oldestKeptAt].reduce(laterOf),
   };
 }
 
-/** What is missing or null lets every line pass. */
+/** Criteria for log lines. One that is missing or null lets every line pass. */
 export interface LogFilter {
   readonly node?: string | null;
   readonly file?: string | null;
@@ -82,13 +84,13 @@ export interface LogFilter {
 
 /** The lines that pass a filter. */
 export function filterLogs(lines: readonly LogLine[], filter: LogFilter): readonly LogLine[] {
-  const least = logLevels.indexOf(filter.level ?? 'debug');
+  const minLevel = logLevels.indexOf(filter.level ?? 'debug');
   const words = (filter.text ?? '').toLowerCase().match(/\S+/g) ?? [];
   return lines.filter(
     ({ at, node, file, level, text }) =>
       node === (filter.node ?? node) &&
       file === (filter.file ?? file) &&
-      logLevels.indexOf(level) >= least &&
+      logLevels.indexOf(level) >= minLevel &&
       at >= (filter.since ?? at) &&
       at <= (filter.until ?? at) &&
       words.every((word) => text.toLowerCase().includes(word)),

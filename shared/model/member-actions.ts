@@ -33,7 +33,8 @@ export const memberActions = {
 } as const satisfies Readonly<Record<string, ActionInfo>>;
 
 /**
- * The actions that a lab file can run after a deploy: those that add and remove nodes, and the actions of the recipe.
+ * Lists the actions that a lab file can run after a deploy: those that add and remove nodes, and the actions of the
+ * recipe.
  */
 export const actionsToFollow = ({
   canResize,

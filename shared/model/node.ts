@@ -7,7 +7,7 @@ import type { Millis, Observed } from './observed.ts';
  */
 export type NodeState = 'created' | 'running' | 'paused' | 'stopped' | 'gone' | 'unreachable';
 
-/** How a node has ended. */
+/** Why a node has exited. */
 export type Ending = 'killed' | 'stopped' | 'out of memory' | `exit code ${string}`;
 
 export interface NodeAddress {
@@ -48,10 +48,10 @@ export interface NodeView {
   readonly state: NodeState;
   /** When this state began. Null if the engine does not report it. */
   readonly since: Millis | null;
-  /** Exit code of the last run. Null if the node has never ended. */
+  /** Exit code of the last run. Null if the node has never exited. */
   readonly exitCode: number | null;
   /**
-   * How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so
+   * Why the node exited, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it exit, so
    * `quorate inspect` usually has only `exitCode`.
    */
   readonly ended: Ending | null;

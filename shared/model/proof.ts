@@ -1,9 +1,12 @@
 import * as v from 'valibot';
 
-/** Seconds in which writes must work again after a kill. */
+/** The range and default of a proof's timeout: the seconds in which writes must work again after a kill. */
 export const proofLimit = { unit: 's', min: 5, usual: 90, max: 600 } as const;
 
-/** The input of a proof, apart from its lab. */
+/**
+ * The input of a proof, apart from its lab. A proof kills each node in turn, and checks that writes behave as the
+ * headline predicted.
+ */
 export const proofInput = {
   /** The nodes to kill. Empty: all. */
   nodes: v.optional(v.array(v.string()), []),
@@ -14,15 +17,17 @@ export const proofInput = {
   ),
 } as const;
 
+/** The validated input of a proof, with its defaults filled in. */
 export interface ProofAsked {
   readonly nodes: readonly string[];
-  /** See {@link proofLimit}. */
+  /** The timeout in seconds; see {@link proofTimeoutSeconds}. */
   readonly limit: number;
-  /** Also if the kills erase data. */
+  /** Continue even if the kills erase data. */
   readonly force?: boolean | undefined;
 }
 
 /**
+ * What can happen when a proof kills a node.
  * - `writes`: writes worked after the kill, and the earlier ones were still there.
  * - `no-writes`: they did not work again in time.
  * - `lost-writes`: they worked, but earlier ones were gone.
@@ -33,11 +38,11 @@ export interface ProofAsked {
 export const happenings = ['writes', 'no-writes', 'lost-writes', 'other-outage', 'no-first-write'] as const;
 export type Happened = (typeof happenings)[number];
 
-/** `too-much`: the headline promised more than the lab did. `too-careful`: less. */
+/** How accurate the headline was. `too-much`: it promised more than the lab did. `too-careful`: it promised less. */
 export const judgements = ['right', 'too-much', 'too-careful'] as const;
 export type Judgement = (typeof judgements)[number];
 
-/** One node that was killed, or was about to be. */
+/** The result for one node that was killed, or was about to be. */
 export interface TrialResult {
   readonly node: string;
   /** The headline just before the kill. It can differ from the one with which the proof began. */
@@ -47,15 +52,15 @@ export interface TrialResult {
    * it.
    */
   readonly predicted: boolean;
-  /** Why not, without a full stop. Null if `predicted`. */
+  /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
   readonly reason: string | null;
-  /** The reason depends on which copy takes over, so writes that go on do not refute it. */
+  /** Set if the reason depends on which replica takes over, so writes that continue do not refute it. */
   readonly maybe?: true;
   readonly happened: Happened;
   readonly judgement: Judgement;
   /**
-   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work
-   * again, how long that was watched.
+   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If writes did not work
+   * again, how long the proof waited for them.
    */
   readonly secondsWithoutWrites: number;
   /** The node of the test client. */
@@ -71,7 +76,7 @@ export interface SkippedNode {
   readonly why: string;
 }
 
-/** What a proof would do, for the question before it. */
+/** What a proof would do, for the confirmation before it starts. */
 export interface ProofPreview {
   readonly lab: string;
   readonly headline: string;
@@ -91,7 +96,7 @@ export interface ProofPreview {
 export interface ProofView extends Omit<ProofPreview, 'held'> {
   /** When it began to take its snapshot, in milliseconds since 1970. Missing before that. */
   readonly at?: number;
-  /** The node that is being tried or brought back. */
+  /** The node that is being tested or brought back. */
   readonly current: string | null;
   readonly trials: readonly TrialResult[];
   /** The worst judgement of the trials. Null until all have ended, and if there were none. */
@@ -100,7 +105,7 @@ export interface ProofView extends Omit<ProofPreview, 'held'> {
   readonly restarted: readonly string[];
   /** Why the snapshot was restored, a sentence for each time. That restarts all nodes. */
   readonly restores: readonly string[];
-  /** What is seen to differ from the beginning, a sentence each. Null until the lab is back. */
+  /** The observed differences from the lab's initial state, a sentence each. Null until the lab is restored. */
   readonly changes: readonly string[] | null;
 }
 
@@ -121,7 +126,7 @@ export type StoredProof = v.InferOutput<typeof storedProof>;
 export interface OpenProof {
   /** Name of its snapshot. */
   readonly snapshot: string;
-  /** Whether `finish` restores that, and so discards all later changes. */
+  /** Whether `finish` restores that snapshot, and so discards all later changes. */
   readonly restores: boolean;
   /** `elsewhere`: another computer began it, so it is not known whether it still runs. */
   readonly state: 'running' | 'interrupted' | 'elsewhere';
@@ -129,7 +134,7 @@ export interface OpenProof {
 
 export const proofTitle = (lab: string): string => `Prove ${lab}`;
 
-/** The worst of these judgements. Null if there are none. */
+/** Returns the worst judgement of these trials. Null if there are none. */
 export function worstOf(trials: readonly Pick<TrialResult, 'judgement'>[]): Judgement | null {
   const order = ['too-much', 'too-careful', 'right'] as const;
   return order.find((one) => trials.some(({ judgement }) => judgement === one)) ?? null;

@@ -1,8 +1,7 @@
 /**
- * `quorum`: a majority responds and has a leader. `no-leader`: a majority responds, but has no leader. `lost`:
- * fewer voters than needed respond. `unknown`: no voter responds, or not every voter was asked yet. For
- * databases without votes: `quorum`: one copy is active. `no-leader`: none is. `split`: several are. Never
- * `lost`.
+ * `quorum`: a majority responds and has a leader. `no-leader`: a majority responds, but has no leader. `lost`: fewer
+ * voters than needed respond. `unknown`: no voter responds, or not every voter was polled yet. For databases without
+ * votes: `quorum`: one replica is active. `no-leader`: none is. `split`: several are. Never `lost`.
  */
 export type QuorumState = 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
 
@@ -12,12 +11,12 @@ export interface Quorum extends Tally {
   readonly canLose: number;
 }
 
-/** Which copies of a database work and lead now. */
+/** Which replicas of a database currently work, and which lead. */
 export interface Tally {
   readonly state: QuorumState;
   /**
-   * Whether the database has votes. If not, `voters` and `needed` are 0, and the lists below contain the nodes
-   * with copies.
+   * Whether the database has votes. If not, `voters` and `needed` are 0, and the lists below contain the nodes with
+   * replicas.
    */
   readonly votes: boolean;
   /** Number of servers with a vote, from the most reliable list of servers. 0 while unknown. */
@@ -28,9 +27,9 @@ export interface Tally {
   readonly answering: number;
   /** The leader. If several nodes claim to lead, the one with the newest term, then the newest response. */
   readonly leader: string | null;
-  /** The nodes that accept writes: the leader, or all active copies. */
+  /** The nodes that accept writes: the leader, or all active replicas. */
   readonly leaders: readonly string[];
-  /** In a split: those of `leaders` that acknowledge no write. Missing if all do. */
+  /** In a split brain: the `leaders` that acknowledge no write. Missing if all do. */
   readonly waiting?: readonly string[];
   /** The newest term of all voters. */
   readonly term: number | null;

@@ -2,16 +2,16 @@ import type { WireError } from '../errors.ts';
 import type { RecipeVersion } from './recipe-folder.ts';
 import type { ImageState, Listing, RecipeInfo } from './recipe.ts';
 
-/** A recipe on Home, with the state of its node image. */
+/** A recipe as the Home screen shows it, with the state of its node image. */
 export interface RecipeCard extends RecipeInfo {
   readonly image: ImageState;
   /** Why the last build of one of its images failed. */
   readonly imageError?: WireError;
-  /** Missing if it is not shipped. */
+  /** Its group and tagline on Home. Missing if it does not ship with Quorate. */
   readonly listing?: Listing;
   /** The database that drills write to. Missing if the recipe has no drills. */
   readonly drills?: { readonly database: string };
-  /** Its labs can load a file of the user (`data.load`). */
+  /** Set if its labs can load a user's data file (`data.load`). */
   readonly loadsData?: true;
   /** Whether it can also load a file on top of its data. */
   readonly addsData?: boolean;
@@ -21,7 +21,9 @@ export interface RecipeCard extends RecipeInfo {
 
 /** The recipe of a lab. */
 export interface LabRecipe {
-  /** Null if it cannot be read. The lab then has terminals, faults and destroy, and `problem` says why. */
+  /**
+   * Null if the recipe cannot be read. The lab then only offers terminals, faults and destroy, and `problem` says why.
+   */
   readonly card: RecipeCard | null;
   readonly problem?: string;
   /** A sentence, if a new lab would get another version, or the recipe is no longer there. */

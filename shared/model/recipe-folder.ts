@@ -2,18 +2,18 @@ import * as v from 'valibot';
 import type { Problem } from '../walkthrough/walkthrough.ts';
 
 /**
- * What a folder may contain. `uploadBytes`: a browser tells no paths, so it sends the files, and a call has at most 1
- * MiB.
+ * The limits of a recipe folder. `uploadBytes` applies in a browser, which reveals no paths and so sends the files, in
+ * a call of at most 1 MiB.
  */
 export const folderLimits = { bytes: 128 * 1024 * 1024, files: 1000, uploadBytes: 600 * 1024 } as const;
 
-/** `.git`, `.env` and what editors leave behind are not part of a recipe. */
+/** Whether a file is ignored in a recipe folder: hidden files such as `.git` and `.env`, and editors' backups. */
 export const isLeftOut = (name: string): boolean => name.startsWith('.') || name.endsWith('~') || /^#.*#$/.test(name);
 
 /** The SHA-256 of the files of a recipe's folder, which names this version of it. */
 export const recipeHash = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, 'it must be 64 hexadecimal digits'));
 
-/** The part of a hash that is shown. */
+/** Returns the prefix of a hash that is displayed. */
 export const shortHash = (hash: string): string => hash.slice(0, 12);
 
 /** One version of a recipe that is a folder. */
@@ -31,11 +31,11 @@ export interface RecipeVersion {
   readonly test?: RecipeTestResult;
 }
 
-/** Whether a recipe is not part of Quorate. */
+/** Whether a recipe is the user's own, and does not ship with Quorate. */
 export const isOwn = ({ version }: { readonly version?: RecipeVersion }): boolean =>
   version !== undefined && version.origin !== 'shipped';
 
-/** What is kept of a run of `quorate recipe test`. */
+/** The stored result of a run of `quorate recipe test`. */
 export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
@@ -65,7 +65,7 @@ export const recipeTestResult: v.GenericSchema<RecipeTestResult> = v.object({
   warnings: texts,
 });
 
-/** Which recipe to look at. */
+/** Identifies the recipe to review. */
 export const recipeSource = v.union([
   /** A folder or its `recipe.yaml`, absolute. */
   v.strictObject({ path: v.string() }),
@@ -73,20 +73,20 @@ export const recipeSource = v.union([
   v.strictObject({
     files: v.pipe(v.array(v.strictObject({ path: v.string(), base64: v.string() })), v.maxLength(folderLimits.files)),
   }),
-  /** A shipped or added one. */
+  /** The name of a shipped or added recipe. */
   v.strictObject({ name: v.string() }),
-  /** E.g. the `recipeVersion` of the error `input/unapproved`. */
+  /** The hash of a version, e.g. the `recipeVersion` of the error `input/unapproved`. */
   v.strictObject({ hash: recipeHash }),
 ]);
 export type RecipeSource = v.InferOutput<typeof recipeSource>;
 
-/** A mistake in a folder. */
+/** A validation error in a recipe folder. */
 export interface FolderProblem extends Problem {
   /** Relative to the folder, e.g. `recipe.yaml`. */
   readonly file: string;
 }
 
-/** A folder that was read. Nothing of it has run. */
+/** The result of reading a recipe folder, without running any of it. */
 export interface LookedAtRecipe {
   /** Null if there are `problems`. */
   readonly review: RecipeReview | null;
@@ -103,7 +103,7 @@ export interface RecipeReview extends RecipeVersion {
   readonly approved: boolean;
   /** The Dockerfile, `recipe.yaml` with all scripts, then the others. */
   readonly files: readonly ReviewedFile[];
-  /** Only `recipe.yaml` is known, from a lab. Its image exists or not, but cannot be built. */
+  /** Set if only `recipe.yaml` is known, from a lab. Its image may exist, but cannot be built. */
   readonly partial?: true;
   readonly privileges: readonly ReviewedPrivilege[];
   /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
@@ -120,10 +120,7 @@ export interface ReviewedFile {
   /** Null if it is not text, or too long to show. */
   readonly text: string | null;
   readonly change?: 'new' | 'changed' | 'same';
-  /**
-   * Of a changed text: its changed lines with some around them. Each begins with `+`, `-` or a space; `@ line 12`
-   * begins a part.
-   */
+  /** The diff of a changed text file. Each line begins with `+`, `-` or a space; `@ line 12` begins a hunk. */
   readonly difference?: readonly string[];
 }
 
@@ -139,19 +136,19 @@ export interface ReviewedPrivilege {
    * `allow`.
    */
   readonly level: 'usual' | 'network' | 'host';
-  /** For `host`: it was named already. */
+  /** For `host`: set if it has already been allowed. */
   readonly allowed?: true;
   readonly isNew?: true;
 }
 
-/** The user has seen the review of this version. */
+/** The user's approval of a version, after seeing its review. */
 export const recipeApproval = v.strictObject({
   hash: recipeHash,
   /** Also lists it under its name, in place of an earlier version. */
   add: v.optional(v.boolean()),
   /** Also approves later versions in its folder, as long as they need no more privileges. */
   trustFolder: v.optional(v.boolean()),
-  /** The needs of the level `host` that it gets in containers. */
+  /** The privileges of the level `host` that it gets in containers. */
   allow: v.optional(v.array(v.string())),
 });
 export type RecipeApproval = v.InferOutput<typeof recipeApproval>;

@@ -40,7 +40,7 @@ export interface RecipeInfo {
   readonly privileges: readonly Privilege[];
   /** Whether nodes can be added and removed. */
   readonly canResize: boolean;
-  /** Its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
+  /** Set if its labs have a logical network, which can be drawn and traced (`network/network.ts`). */
   readonly hasNetwork?: true;
   /** What can happen to the disk of a node. The faults apart from a wipe need the setting `diskFaults`. */
   readonly disk?: 'can fail' | 'can be wiped';
@@ -89,8 +89,8 @@ export interface LabDocument {
 }
 
 /**
- * A way to use a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows these
- * commands.
+ * A template for using a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows
+ * these commands.
  */
 export interface Connection {
   /** What it connects to, e.g. `OVN Northbound`. */
@@ -109,7 +109,7 @@ export interface Connection {
 /** A privilege of a node, and its reason. */
 export interface Privilege {
   readonly text: string;
-  /** Root in a node can use it to take over the machine that the node runs on. */
+  /** Set if root in a node can use it to take over the machine that the node runs on. */
   readonly overHost?: true;
   /** Key of a boolean setting. The privilege is only granted if it is on. */
   readonly with?: string;
@@ -131,16 +131,18 @@ export interface ActionInfo {
   readonly whichNode?: string;
   /** Set if it can also be started without a node: what it does then, in a sentence. */
   readonly forAll?: string;
-  /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
+  /**
+   * What the action repairs. `server`: it starts a stopped server. `old primary`: it makes an old primary a standby.
+   */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
-  /** Set for the action with which a person promotes its node. */
+  /** Set for the action that promotes its node manually. */
   readonly promotes?: Promotes;
-  /** Its purpose is to make a second primary. */
+  /** Set if its purpose is to create a second primary (split brain). */
   readonly splits?: true;
   readonly parameters: readonly Parameter[];
-  /** The data that will be lost, for the question before it runs. Missing if none will. */
+  /** The data that will be lost, for the confirmation before it runs. Missing if none will. */
   readonly loses?: string;
-  /** It can have a warning that depends on the state of the lab (`action.caution`). */
+  /** Set if it can have a warning that depends on the state of the lab (`action.caution`). */
   readonly warns?: true;
   /** The setting that a lab needs for this action. Other labs refuse it (`RecipeAction.check`). */
   readonly where?: Where;
@@ -149,7 +151,7 @@ export interface ActionInfo {
 /** What a promotion does with the other servers, for its forecast. */
 export interface Promotes {
   /**
-   * The states in which it ends the role of an old primary on its side of a partition. Empty if Quorate does not know
+   * The states in which it demotes or kills an old primary on its side of a partition. Empty if Quorate does not know
    * what its steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
@@ -163,7 +165,7 @@ export interface Where {
   readonly is: Setting;
 }
 
-/** Whether something applies to a lab with these settings. */
+/** Whether something with an optional `where` condition applies to a lab with these settings. */
 export const isFor = ({ where }: { readonly where?: Where }, settings: Readonly<Record<string, Setting>>): boolean =>
   where === undefined || settings[where.setting] === where.is;
 
@@ -182,7 +184,7 @@ export interface RemovedImage {
 
 export type ImageState = 'ready' | 'to-build' | 'building' | 'unknown';
 
-/** Id of the action that lets one node go on after a majority is lost for good. */
+/** Id of the action that lets one node continue alone after a majority is lost for good. */
 export const recoverQuorumId = 'recover-quorum';
 
 /** Id of the action that moves a node to the current version of its product. */

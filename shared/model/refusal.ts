@@ -1,14 +1,14 @@
 import type { WireError } from '../errors.ts';
 import type { RunView, StepView } from './run.ts';
 
-/** The step that stopped the run. Undefined if the run failed before its first step, or while it was undone. */
+/** Returns the step that stopped the run. Undefined if the run failed before its first step, or while it was undone. */
 export function failedStep({ steps }: RunView): StepView | undefined {
   return steps.find(({ state }) => state === 'failed');
 }
 
 /**
- * Why a check of an action or a change of members has refused it. Null for a run in which something went wrong, and for
- * any other.
+ * Returns the error with which a safety check refused an action or a change of members. Null if the run failed for
+ * another reason, or did not fail.
  */
 export function refusalOf(run: RunView): WireError | null {
   const error = failedStep(run)?.error ?? run.error;

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 /** Number of nodes in a lab. Most recipes allow `usual`, and none more than `max`. */
 export const nodeLimits = { min: 1, usual: 9, max: 50 } as const;
 
-/** Minimum and maximum number of nodes in a lab of a recipe. */
+/** Returns the minimum and maximum number of nodes in a lab of a recipe. */
 export const nodeLimitsOf = (recipe?: {
   readonly maxNodes?: number;
 }): { readonly min: number; readonly max: number } => ({
@@ -83,10 +83,10 @@ export interface LabRequest {
   readonly then?: readonly NextAction[];
 }
 
-/** Whether a place has both containers and virtual machines, so that `vm` chooses. */
+/** Whether an engine target has both containers and virtual machines, so that `vm` chooses between them. */
 export const offersBothKinds = (on: string | undefined): boolean => on?.startsWith('incus:') === true;
 
-/** Whether each node has a kernel of its own. */
+/** Whether the nodes are virtual machines, each with a kernel of its own. */
 export const hasMachines = ({ on, vm }: Pick<LabRequest, 'on' | 'vm'>): boolean => on === 'vm' || vm === true;
 
 /** An action with its node and all its settings. */
@@ -137,7 +137,7 @@ export const settingsInput = v.pipe(
 export const requestInput = v.strictObject({
   /** A name, or the absolute path of a folder. */
   recipe: v.string(),
-  /** A certain version of a recipe that is a folder, also one that was not added. */
+  /** A specific version of a recipe folder, even one that was not added. */
   recipeVersion: v.optional(v.string()),
   name: v.optional(v.string()),
   nodes: v.optional(v.union([v.number(), v.string()])),

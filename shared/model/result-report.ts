@@ -87,16 +87,16 @@ const step = v.object({ title: text, hasFailed: v.boolean(), commands });
 export type ReportedStep = v.InferOutput<typeof step>;
 
 /**
- * What is kept of a result apart from its figures. That of an experiment is `experiment.report`, and only its steps are
- * here.
+ * The stored details of a result, in addition to its figures. An experiment's details are in `experiment.report`, so
+ * only its steps are here.
  */
 export const resultReport = v.object({
   drill: v.exactOptional(drill),
   proof: v.exactOptional(proof),
   steps: v.exactOptional(list(step)),
-  /** Of a capture, most bytes first. */
+  /** The conversations of a capture, most bytes first. */
   traffic: v.exactOptional(list(conversation)),
-  /** In a challenge, oldest first. */
+  /** The commands typed in a challenge, oldest first. */
   typed: v.exactOptional(list(typedCommand)),
 });
 export type ResultReport = v.InferOutput<typeof resultReport>;

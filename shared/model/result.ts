@@ -9,7 +9,7 @@ import { storedProof } from './proof.ts';
 import type { RunView } from './run.ts';
 import { storedWriting } from './writing.ts';
 
-/** How many results of each kind are kept. The oldest are removed first. */
+/** How many results of each kind are stored. The oldest are removed first. */
 export const maxResults = 60;
 
 const schemas = {
@@ -25,10 +25,10 @@ const schemas = {
 export type ResultKind = keyof typeof schemas;
 export const resultKind = v.picklist(Object.keys(schemas) as ResultKind[]);
 
-/** What lists and comparisons know of a result. */
+/** The summary figures of a result, which lists and comparisons use. */
 export type Figures<K extends ResultKind> = v.InferOutput<(typeof schemas)[K]>;
 
-const idAt =
+const idFromTime =
   (kind: ResultKind) =>
   ({ lab, at }: { readonly lab: string; readonly at: Millis }) =>
     `${kind}-${lab}-${at.toString(36)}`;
@@ -40,16 +40,16 @@ export const resultKinds: {
     readonly idOf: (figures: Figures<K>) => string;
   };
 } = {
-  drill: { schema: schemas.drill, idOf: idAt('drill') },
-  proof: { schema: schemas.proof, idOf: idAt('proof') },
+  drill: { schema: schemas.drill, idOf: idFromTime('drill') },
+  proof: { schema: schemas.proof, idOf: idFromTime('proof') },
   experiment: { schema: schemas.experiment, idOf: ({ id }) => id },
-  writing: { schema: schemas.writing, idOf: idAt('writing') },
-  incident: { schema: schemas.incident, idOf: idAt('incident') },
-  capture: { schema: schemas.capture, idOf: idAt('capture') },
-  challenge: { schema: schemas.challenge, idOf: idAt('challenge') },
+  writing: { schema: schemas.writing, idOf: idFromTime('writing') },
+  incident: { schema: schemas.incident, idOf: idFromTime('incident') },
+  capture: { schema: schemas.capture, idOf: idFromTime('capture') },
+  challenge: { schema: schemas.challenge, idOf: idFromTime('challenge') },
 };
 
-/** The kinds of results that runs have. */
+/** The kinds of results that are produced by runs. */
 export const trialKinds = ['drill', 'proof', 'experiment'] as const;
 export type TrialKind = (typeof trialKinds)[number];
 
@@ -57,35 +57,39 @@ export type TrialKind = (typeof trialKinds)[number];
 export interface Stop {
   /** `interrupted`: its process was killed. */
   readonly how: 'failed' | 'cancelled' | 'interrupted';
-  /** Of the run, e.g. `Drill: kill node-1`. */
+  /** The run's title, e.g. `Drill: kill node-1`. */
   readonly title: string;
   /** The message of its error. */
   readonly cause: string | null;
 }
 
-interface Listed {
+interface ResultHeader {
   readonly id: string;
   readonly lab: string;
   readonly at: Millis;
-  /** Another lab with this name was deployed since. */
+  /** Set if another lab with this name was deployed since. */
   readonly ofEarlierLab?: true;
 }
 
-/** A result that has an answer. With `stop`, its run has ended early nevertheless. */
+/** A result that has figures. If `stop` is set, its run still ended early. */
 export type Answered<K extends ResultKind = ResultKind> = {
-  [One in K]: Listed & { readonly kind: One; readonly figures: Figures<One>; readonly stop?: Stop };
+  [One in K]: ResultHeader & { readonly kind: One; readonly figures: Figures<One>; readonly stop?: Stop };
 }[K];
 
 /** An entry of the topic `results`. Its lab may not exist any more. */
-export type Result = Answered | (Listed & { readonly kind: TrialKind; readonly figures: null; readonly stop: Stop });
+export type Result =
+  | Answered
+  | (ResultHeader & { readonly kind: TrialKind; readonly figures: null; readonly stop: Stop });
 
 /**
- * The result that a run leaves. Its id can change until the first fault. Null if it is no drill, proof or experiment.
+ * Returns the kind and id of the result that a run produces. The id can change until the first fault. Null if the run
+ * is no drill, proof or experiment.
  */
 export function resultOfRun(run: RunView): { readonly kind: TrialKind; readonly id: string } | null {
   const { lab, drill, proof, experiment } = run;
-  const idOf = (kind: TrialKind, at: Millis | null | undefined) => (at == null ? run.id : idAt(kind)({ lab, at }));
-  if (drill !== undefined) return { kind: 'drill', id: idOf('drill', drill.at) };
-  if (proof !== undefined) return { kind: 'proof', id: idOf('proof', proof.at) };
+  const buildId = (kind: TrialKind, at: Millis | null | undefined) =>
+    at == null ? run.id : idFromTime(kind)({ lab, at });
+  if (drill !== undefined) return { kind: 'drill', id: buildId('drill', drill.at) };
+  if (proof !== undefined) return { kind: 'proof', id: buildId('proof', proof.at) };
   return experiment === undefined ? null : { kind: 'experiment', id: experiment.id };
 }

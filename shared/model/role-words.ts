@@ -1,9 +1,9 @@
 import type { DatabaseInfo } from './database.ts';
 
-/** What a word in place of a node's name stands for. `gateway`: the node with a distributed gateway port. */
+/** A role that users can give instead of a node's name. `gateway`: the node with a distributed gateway port. */
 export type Role = 'leader' | 'follower' | 'gateway';
 
-/** The words that every lab understands, whatever its product calls these roles. */
+/** The role names that every lab understands, whatever its product calls these roles. */
 export const generalWords: Readonly<Record<string, Role>> = {
   leader: 'leader',
   primary: 'leader',
@@ -20,59 +20,73 @@ export const generalWords: Readonly<Record<string, Role>> = {
 /** Whether a word has the form of a member's name, e.g. `node-2`. Such a word is never a role. */
 export const isNumbered = (word: string): boolean => /^node-\d+$/.test(word);
 
-/** What is known of a database's words before it runs. */
+/** The parts of a database's description that determine its role names. */
 export type WordedDatabase = Pick<DatabaseInfo, 'id' | 'traits'>;
 
-/** A role, and the databases that its word points to. */
+/** The role that a word stands for, and the databases that it refers to. */
 export interface Meaning<D> {
   readonly role: Role;
-  /** The one that the word names, as in `leader-nb`, or those that call the role so. Empty if it fits any. */
+  /**
+   * The database that the word names, as in `leader-nb`, or those that use this name for the role. Empty if it fits
+   * any.
+   */
   readonly databases: readonly D[];
 }
 
-/** A product's word as it is typed, e.g. `read-replica` for `Read replica`. */
-const typed = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
+/** Converts a product's role name to the form that users type, e.g. `read-replica` for `Read replica`. */
+const toTypedForm = (word: string): string => word.toLowerCase().replaceAll(' ', '-');
 
 /**
- * What a word stands for in a lab with these databases. Undefined if it is no role. It does not know the names of
- * nodes.
+ * Parses a role name, such as `primary` or `leader-nb`, for a lab with these databases. Undefined if it is no role. It
+ * does not know the names of nodes.
  */
 export function meaningOf<D extends WordedDatabase>(word: string, databases: readonly D[]): Meaning<D> | undefined {
-  const plain = plainMeaning(word, databases);
+  const plain = parseUnqualified(word, databases);
   if (plain !== undefined) return plain;
   for (const database of databases.filter(({ id }) => word.endsWith(`-${id}`))) {
-    const role = plainMeaning(word.slice(0, -database.id.length - 1), [database])?.role;
+    const role = parseUnqualified(word.slice(0, -database.id.length - 1), [database])?.role;
     if (role === 'leader' || role === 'follower') return { role, databases: [database] };
   }
   return undefined;
 }
 
-function plainMeaning<D extends WordedDatabase>(word: string, databases: readonly D[]): Meaning<D> | undefined {
+function parseUnqualified<D extends WordedDatabase>(word: string, databases: readonly D[]): Meaning<D> | undefined {
   if (word === 'leader' || word === 'follower') return { role: word, databases: [] };
   for (const role of ['leader', 'follower'] as const) {
-    const own = databases.filter(({ traits }) => typed(traits.words[role]) === word);
-    if (own.length > 0) return { role, databases: own };
+    const matching = databases.filter(({ traits }) => toTypedForm(traits.words[role]) === word);
+    if (matching.length > 0) return { role, databases: matching };
   }
   const general = Object.hasOwn(generalWords, word) ? generalWords[word] : undefined;
   return general === undefined ? undefined : { role: general, databases: [] };
 }
 
-/** The role that a word stands for, e.g. `leader` for `primary`. Without databases, only general words have one. */
+/**
+ * Returns the role that a word stands for, e.g. `leader` for `primary`. Without databases, only the general names have
+ * one.
+ */
 export const roleOf = (word: string, databases: readonly WordedDatabase[] = []): Role | undefined =>
   meaningOf(word, databases)?.role;
 
-/** The word for a role in one database, e.g. `leader-nb`. */
+/** Qualifies a role name with a database, e.g. `leader-nb`. */
 export const wordIn = ({ id }: Pick<WordedDatabase, 'id'>, word: string): string => `${word}-${id}`;
 
 /**
- * The words to offer for a lab: `leader`, `follower`, those of its product, and with several databases also those of
- * each one.
+ * Lists the role names to offer for a lab: `leader`, `follower`, those of its product, and with several databases also
+ * the qualified ones.
  */
 export function offeredWords(databases: readonly WordedDatabase[]): readonly string[] {
-  const of = ({ traits: { words, leaderless } }: WordedDatabase) =>
-    (leaderless === true ? [words.follower] : [words.leader, words.follower]).map(typed);
-  const each = databases.length < 2 ? [] : databases.flatMap((one) => of(one).map((word) => wordIn(one, word)));
-  return [...new Set(['leader', 'follower', ...databases.flatMap(of), ...each.filter((word) => !isDoubled(word))])];
+  const listNames = ({ traits: { words, leaderless } }: WordedDatabase) =>
+    (leaderless === true ? [words.follower] : [words.leader, words.follower]).map(toTypedForm);
+  const qualified =
+    databases.length < 2 ? [] : databases.flatMap((one) => listNames(one).map((word) => wordIn(one, word)));
+  return [
+    ...new Set([
+      'leader',
+      'follower',
+      ...databases.flatMap(listNames),
+      ...qualified.filter((word) => !isDoubled(word)),
+    ]),
+  ];
 }
 
 const isDoubled = (word: string) => /^(.+)-\1$/.test(word);

@@ -56,7 +56,7 @@ export type RunKind =
   | 'load-data'
   | 'destroy';
 
-/** The kind of a run in JSON, events and the stored command history, which have an older word for an action. */
+/** Returns a run's kind as JSON output, events and the stored command history spell it: they call an action `flow`. */
 export const publicKind = (kind: RunKind) => (kind === 'action' ? 'flow' : kind);
 
 /**
@@ -94,7 +94,7 @@ export interface RunView {
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
   readonly steps: readonly StepView[];
-  /** Its next steps depend on results, so their number is not known. */
+  /** Set if its next steps depend on results, so their number is not known. */
   readonly addsSteps?: true;
   readonly error?: WireError;
   /** Number of objects that this run has created. Cancelling removes them. */

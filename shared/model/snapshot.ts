@@ -18,7 +18,7 @@ export interface Snapshot {
   readonly complete: boolean;
   /** Set while a restore to it is running, or after one was interrupted. */
   readonly restoring?: true;
-  /** A proof took it, and is running or was interrupted. `finish` restores and removes it. */
+  /** Set if a proof took it, and is running or was interrupted. `finish` restores and removes it. */
   readonly proof?: true;
 }
 
@@ -40,10 +40,7 @@ export const restoreTitle = (lab: string, name: string): string => `Restore ${la
 /** Title of the run that completes an interrupted restore. */
 export const finishRestoreTitle = (lab: string, name: string): string => `Finish restoring ${lab} to ${name}`;
 
-/**
- * The number of the step, if a walkthrough has taken this snapshot to return to its start. Null for a snapshot of the
- * user.
- */
+/** Returns the number of the walkthrough step whose start this snapshot has saved. Null for a user's snapshot. */
 export function stepOfSnapshot(name: string): number | null {
   const step = /^step-(\d+)-[0-9a-f]{6}$/.exec(name)?.[1];
   return step === undefined ? null : Number(step);

@@ -1,6 +1,9 @@
 import * as v from 'valibot';
 
-/** `names`: files and folders that were dropped, without their contents. `chunkBytes` as Base64 fits into a frame. */
+/**
+ * `names`: the most files and folders that can be dropped at once, not counting their contents. `chunkBytes`: the size
+ * of one part, which as Base64 fits into an RPC frame.
+ */
 export const uploadLimits = { names: 1000, chunkBytes: 512 * 1024 } as const;
 
 const isName = (text: string): boolean => !['', '.', '..'].includes(text) && !/[/\0]/.test(text);
@@ -8,7 +11,7 @@ const isName = (text: string): boolean => !['', '.', '..'].includes(text) && !/[
 /** The name of a file, without a folder. */
 export const fileName = v.pipe(v.string(), v.check(isName, 'it must be the name of a file'));
 
-/** Such names with slashes between them. */
+/** A relative path: file names with slashes between them. */
 export const relativePath = v.pipe(
   v.string(),
   v.check((path) => path.split('/').every(isName), 'it must be a relative path'),
@@ -16,7 +19,7 @@ export const relativePath = v.pipe(
 
 const names = v.pipe(v.array(fileName), v.maxLength(uploadLimits.names));
 
-/** Files and folders with these names, in a folder of a node. */
+/** The destination of an upload: files and folders with these names, in a folder of a node. */
 export const uploadTarget = {
   lab: v.string(),
   node: v.string(),
@@ -25,14 +28,14 @@ export const uploadTarget = {
 };
 export type UploadTarget = v.InferOutput<v.StrictObjectSchema<typeof uploadTarget, undefined>>;
 
-/** `replace`: those of `names` that may exist. */
+/** Begins an upload. `replace` lists the `names` that may be overwritten. */
 export const uploadStart = v.strictObject({ ...uploadTarget, replace: names });
 export type UploadStart = v.InferOutput<typeof uploadStart>;
 
 /** The next bytes of an upload. */
 export const uploadPart = v.strictObject({
   id: v.string(),
-  /** Begins a file, or with the size null is a folder. Its path begins with one of the names. */
+  /** Begins a file or, if `size` is null, a folder. Its path begins with one of the names. */
   entry: v.optional(
     v.strictObject({
       path: relativePath,

@@ -53,7 +53,7 @@ export const genericWarnings: WarningCodes = {
   'replica/unreachable': 'A server responds, but the leader gets no messages from it.',
 };
 
-/** All warnings that labs of a recipe can have. */
+/** Returns all warnings that labs of a recipe can have. */
 export const warningsOf = ({ warnings }: { readonly warnings?: WarningCodes }): WarningCodes => ({
   ...genericWarnings,
   ...warnings,

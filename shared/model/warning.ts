@@ -11,11 +11,11 @@ export interface Warning extends Advice {
   readonly node?: string;
   /** Id of the database that it is about. */
   readonly database?: string;
-  /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  /** Set if it is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
   readonly unfinished?: true;
   /**
-   * A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out
-   * while that link is cut.
+   * Set if a link fault could be the cause: one from `node` to these nodes or, if the list is empty, to a leader. The
+   * warning is left out while that link is cut.
    */
   readonly peers?: readonly string[];
 }

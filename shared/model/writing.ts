@@ -2,25 +2,27 @@ import * as v from 'valibot';
 import type { Millis } from './observed.ts';
 
 /**
- * `starting`: no write was tried yet. `waiting`: it sends no writes for now, see `WritingView.waitsFor`. `stopping`: it
- * makes its last check, and removes its rows. `ended`: the switch is off, and the counts are final.
+ * The state of Keep writing, the switch that runs test clients continuously. `starting`: no write was tried yet.
+ * `waiting`: it sends no writes for now, see `WritingView.waitsFor`. `stopping`: it makes its last check, and removes
+ * its rows. `ended`: the switch is off, and the counts are final.
  */
 export type WritingState = 'starting' | 'writing' | 'waiting' | 'stopping' | 'ended';
 
 /**
- * `trial`: a drill, an experiment or a proof has clients of its own. `snapshot`: one is taken or restored. `change`:
- * another run, e.g. one that compares the copies of a split. `copies`: too many writes are at risk to keep more.
+ * Why Keep writing is waiting. `trial`: a drill, an experiment or a proof has clients of its own. `snapshot`: one is
+ * taken or restored. `change`: another run, e.g. one that compares the replicas of a split brain. `copies`: too many
+ * writes are at risk to track more.
  */
 export type WritingWait = 'trial' | 'snapshot' | 'change' | 'copies';
 
-/** What became of writes. */
+/** The number of writes by outcome. */
 export interface WriteCounts {
   readonly acknowledged: number;
-  /** Refused, or without an answer. */
+  /** Refused, or without a response. */
   readonly failed: number;
   /**
-   * Acknowledged, and only on one side or one copy that could be replaced. Always 0 where a majority decides. Null
-   * while that is not checked.
+   * Acknowledged, but only stored on one side or one replica that could be replaced. Always 0 where a majority decides.
+   * Null while that is not checked.
    */
   readonly atRisk: number | null;
   /**
@@ -30,7 +32,7 @@ export interface WriteCounts {
   readonly lost: number | null;
 }
 
-/** One client. Its counts begin when it gets its side. */
+/** One client of Keep writing. Its counts begin when it is assigned to its side. */
 export interface WritingClient extends WriteCounts {
   /** Where it runs. */
   readonly node: string;
@@ -38,7 +40,7 @@ export interface WritingClient extends WriteCounts {
   readonly side: readonly string[] | null;
   /** The result of its last write. Null before the first, and while it waits. */
   readonly writes: 'acknowledged' | 'failed' | null;
-  /** Why that write failed, in the server's words if one has refused it. Null if it did not fail. */
+  /** Why that write failed, with the server's message if one has refused it. Null if it did not fail. */
   readonly error: string | null;
   /** The node whose server took its last acknowledged write. Null if there was none, or that is not known. */
   readonly server: string | null;
@@ -47,8 +49,8 @@ export interface WritingClient extends WriteCounts {
   /** Milliseconds between two writes. */
   readonly pace: number;
   /**
-   * The result of its last read from a server of its side. `stale`: that lacks acknowledged writes. Null before the
-   * first.
+   * The result of its last read from a server of its side. `stale`: the server lacks acknowledged writes. Null before
+   * the first.
    */
   readonly reads: 'current' | 'stale' | 'failed' | null;
   /** For `stale`: when the oldest write that it lacks was acknowledged. */
@@ -57,24 +59,21 @@ export interface WritingClient extends WriteCounts {
   readonly readError: string | null;
 }
 
-/** Writes at risk that the same copies have. */
+/** A group of writes at risk that are on the same replicas. */
 export interface Risk {
   /** Empty if it is not known which server took them. */
   readonly nodes: readonly string[];
   readonly count: number;
 }
 
-/** A time without an acknowledged write. In a partition, that is about the largest side. */
+/** A period without an acknowledged write. In a partition, it refers to the largest side. */
 export interface WritePause {
   readonly from: Millis;
   /** Null while it lasts. */
   readonly to: Millis | null;
 }
 
-/**
- * Writes that follow each other and had the same fate. Spans of `at-risk` and `lost` lie on top of those of
- * `acknowledged`.
- */
+/** Consecutive writes with the same outcome. Spans of `at-risk` and `lost` lie on top of those of `acknowledged`. */
 export interface WriteSpan {
   /** The index of their side in `Sides.groups`; 0 without a partition. */
   readonly lane: number;
@@ -83,7 +82,7 @@ export interface WriteSpan {
   readonly to: Millis;
 }
 
-/** Keep writing in one lab, since it was switched on. Its size has a limit, however long it runs. */
+/** The state of Keep writing in one lab, since it was switched on. Its size is bounded, however long it runs. */
 export interface WritingView extends WriteCounts {
   readonly state: WritingState;
   /** Set in the state `waiting`. */
@@ -101,9 +100,9 @@ export interface WritingView extends WriteCounts {
   readonly clients: readonly WritingClient[];
   /** The last time that writes stopped. Null if they never did. */
   readonly pause: WritePause | null;
-  /** The longest such time that has ended, in ms. */
+  /** The longest pause that has ended, in ms. */
   readonly longestPause: number | null;
-  /** The newest ones, for the recorder. */
+  /** The newest spans, for the flight recorder. */
   readonly spans: readonly WriteSpan[];
   /** Why it ended by itself, or why rows are left. */
   readonly problem: string | null;
@@ -113,7 +112,10 @@ export interface WritingView extends WriteCounts {
 export const isWritingOn = (view: Pick<WritingView, 'state'> | null): boolean =>
   view !== null && view.state !== 'ended' && view.state !== 'stopping';
 
-/** The counts of Keep writing in Results. They are also stored while it runs, since its process can be killed. */
+/**
+ * The stored counts of Keep writing, for the Results screen. They are also stored while it runs, since its process can
+ * be killed.
+ */
 export const storedWriting = v.object({
   lab: v.string(),
   at: v.number(),
@@ -127,12 +129,13 @@ export const storedWriting = v.object({
   atRisk: v.nullable(v.number()),
   lost: v.nullable(v.number()),
   unchecked: v.number(),
-  /** In ms, also of one that lasted at `until`. */
+  /** In ms, including a pause that was still going on at `until`. */
   longestPause: v.nullable(v.number()),
   problem: v.nullable(v.string()),
 });
 export type StoredWriting = v.InferOutput<typeof storedWriting>;
 
+/** Extracts the counts to store from the state of Keep writing. */
 export function writingFigures(lab: string, view: WritingView, now: Millis): StoredWriting {
   const { startedAt: at, endedAt, acknowledged, failed, atRisk, lost, unchecked, pause, problem } = view;
   const until = endedAt ?? now;

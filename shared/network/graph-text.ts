@@ -10,7 +10,7 @@ export interface Graph {
     readonly subnets: readonly string[];
     /** Why a router passes no packets, e.g. `disabled`, `node-2 down`. */
     readonly faults: readonly string[];
-    /** Without those that are drawn as a connection. */
+    /** Its ports, apart from those that are drawn as a connection. */
     readonly ports: readonly GraphPort[];
   }[];
   readonly connections: readonly {
@@ -30,24 +30,25 @@ export interface Graph {
 export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
   readonly addresses: readonly string[];
   readonly node: string | null;
-  /** What to call it. */
+  /** The name to display. */
   readonly title: string;
   /** For a child of a trunk, e.g. `VLAN 101 of web-0`. Otherwise empty. */
   readonly inTrunk: string;
 }
 
-/** Every switch, router and port of a network, once. */
+/** Builds the graph of a logical network, with each switch, router and port exactly once. */
 export function graphOf(network: LogicalNetwork): Graph {
   const [connections, ports] = [connectionsOf(network), portsByName(network)];
   const joined = new Set(connections.flatMap(({ a, b }) => [a.port.id, b.port.id]));
-  const free = <T extends { readonly id: string }>(own: readonly T[]) => own.filter(({ id }) => !joined.has(id));
+  const unconnected = <T extends { readonly id: string }>(ownPorts: readonly T[]) =>
+    ownPorts.filter(({ id }) => !joined.has(id));
   const switches = network.switches.map((one) => ({
     id: one.id,
     kind: 'switch' as const,
     name: titleOf(one),
     subnets: one.subnets,
     faults: [],
-    ports: free(one.ports).map((port) => ({
+    ports: unconnected(one.ports).map((port) => ({
       name: port.name,
       type: port.type,
       state: port.state,
@@ -62,8 +63,8 @@ export function graphOf(network: LogicalNetwork): Graph {
     kind: 'router' as const,
     name: titleOf(one),
     subnets: [],
-    faults: [...(one.enabled ? [] : ['disabled']), ...placeFaults(one.pinnedTo)],
-    ports: free(one.ports).map(({ name, networks, enabled }) => ({
+    faults: [...(one.enabled ? [] : ['disabled']), ...chassisFaults(one.pinnedTo)],
+    ports: unconnected(one.ports).map(({ name, networks, enabled }) => ({
       name,
       type: '',
       state: enabled ? null : ('disabled' as const),
@@ -75,20 +76,20 @@ export function graphOf(network: LogicalNetwork): Graph {
   }));
   return {
     boxes: [...routers, ...switches],
-    connections: connections.map((one) => connectionOf(one, network.southbound.answers)),
+    connections: connections.map((one) => toGraphConnection(one, network.southbound.answers)),
   };
 }
 
-const placeFaults = (place: ChassisPlace | null) =>
+const chassisFaults = (place: ChassisPlace | null) =>
   place?.runs === false ? [`${place.node ?? place.chassis} down`] : [];
 
 function gatewayFaults({ gateways, activeOn }: RouterPort, southboundAnswers: boolean): readonly string[] {
   if (gateways.length === 0) return [];
   if (!southboundAnswers) return ['gateway unknown'];
-  return activeOn === null ? ['no gateway'] : placeFaults(activeOn).map((fault) => `gateway ${fault}`);
+  return activeOn === null ? ['no gateway'] : chassisFaults(activeOn).map((fault) => `gateway ${fault}`);
 }
 
-function connectionOf({ a, b }: Connection, southboundAnswers: boolean): Graph['connections'][number] {
+function toGraphConnection({ a, b }: Connection, southboundAnswers: boolean): Graph['connections'][number] {
   const routerPorts = [a, b].flatMap((one) => (one.kind === 'router' ? [one.port] : []));
   return {
     from: a.owner.id,
@@ -104,8 +105,8 @@ function connectionOf({ a, b }: Connection, southboundAnswers: boolean): Graph['
   };
 }
 
-/** Such ports are only listed if they are not part of a connection. */
-const isLoose = (kind: 'switch' | 'router', { type }: GraphPort) =>
+/** Whether a port is meant to be part of a connection. Such a port is only listed in a box if it is not connected. */
+const isDangling = (kind: 'switch' | 'router', { type }: GraphPort) =>
   kind === 'router' || type === 'router' || type === 'switch';
 
 const boxLines = ({ kind, name, subnets, faults, ports }: Graph['boxes'][number]) => [
@@ -116,7 +117,7 @@ const boxLines = ({ kind, name, subnets, faults, ports }: Graph['boxes'][number]
       port.title,
       ...port.addresses,
       port.inTrunk,
-      isLoose(kind, port) ? 'not connected' : port.type,
+      isDangling(kind, port) ? 'not connected' : port.type,
       port.node ?? '',
       port.state === 'up' ? '' : (port.state ?? ''),
     ]
@@ -131,14 +132,15 @@ const connectionLines = ({ addresses, gateway, faults }: Graph['connections'][nu
   ...faults,
 ];
 
-/** For Graphviz. In its labels a backslash begins an escape, and `&` an entity. */
+/** Renders a graph in the DOT language of Graphviz. In its labels a backslash begins an escape, and `&` an entity. */
 export function dotOf({ boxes, connections }: Graph): string {
-  const plain = (text: string) =>
+  const escape = (text: string) =>
     text
       .replace(/["\\]/g, '\\$&')
       .replaceAll('&', '&amp;')
       .replace(/\p{Cc}/gu, ' ');
-  const label = (lines: readonly string[], end: string) => `label="${lines.map((line) => plain(line) + end).join('')}"`;
+  const label = (lines: readonly string[], end: string) =>
+    `label="${lines.map((line) => escape(line) + end).join('')}"`;
   return [
     'graph network {',
     ...boxes.map(
@@ -150,11 +152,14 @@ export function dotOf({ boxes, connections }: Graph): string {
   ].join('\n');
 }
 
-/** For Mermaid, which reads HTML and Markdown in labels. It shows `#60;` as the character with that number. */
+/**
+ * Renders a graph for Mermaid, which reads HTML and Markdown in labels. It shows `#60;` as the character with that
+ * number.
+ */
 export function mermaidOf({ boxes, connections }: Graph): string {
-  const plain = (text: string) =>
+  const escape = (text: string) =>
     text.replace(/[^\p{L}\p{N} ./-]/gu, (one) => `#${/\p{Cc}/u.test(one) ? 32 : one.codePointAt(0)};`);
-  const label = (lines: readonly string[]) => `"${lines.map(plain).join('<br>')}"`;
+  const label = (lines: readonly string[]) => `"${lines.map(escape).join('<br>')}"`;
   const keys = new Map(boxes.map(({ id, kind }, index) => [id, `${kind}${index + 1}`]));
   return [
     'flowchart TB',

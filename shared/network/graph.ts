@@ -13,7 +13,7 @@ export interface Connection {
   readonly b: OwnedPort;
 }
 
-/** All ports by name. ovn-northd ignores a router port that has the name of a switch port, and so does this. */
+/** Indexes all ports by name. ovn-northd ignores a router port that has the name of a switch port, and so does this. */
 export function portsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<string, OwnedPort> {
   return new Map<string, OwnedPort>([
     ...routers.flatMap((owner) => owner.ports.map((port) => [port.name, { kind: 'router', owner, port }] as const)),
@@ -22,32 +22,32 @@ export function portsByName({ routers, switches }: LogicalNetwork): ReadonlyMap<
 }
 
 /**
- * What to call the port with this name. Neutron gives none to the ports of a connection, so they take that of what they
- * lead to.
+ * Returns the name to display for a port. Neutron gives no alias to the ports of a connection, so they take that of the
+ * switch or router that they lead to.
  */
 export function portTitle(ports: ReadonlyMap<string, OwnedPort>, name: string): string {
-  const one = ports.get(name);
-  const back = one?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;
-  const own = one?.kind === 'switch' ? one.port.alias : undefined;
-  return own ?? (ports.get(one?.port.peer ?? '') ?? back)?.owner.alias ?? name;
+  const owned = ports.get(name);
+  const peerPort = owned?.kind === 'router' ? [...ports.values()].find(({ port }) => port.peer === name) : undefined;
+  const alias = owned?.kind === 'switch' ? owned.port.alias : undefined;
+  return alias ?? (ports.get(owned?.port.peer ?? '') ?? peerPort)?.owner.alias ?? name;
 }
 
-/** Each connection once, also if both of its ports name each other. A peer that does not exist gives none. */
+/** Lists each connection once, even if both of its ports name each other. A port whose peer does not exist has none. */
 export function connectionsOf(network: LogicalNetwork): readonly Connection[] {
   const ports = portsByName(network);
-  const found = new Map<string, Connection>();
-  for (const one of ports.values()) {
-    const other = ports.get(one.port.peer ?? '');
-    if (one.port.peer === null || other === undefined || other === one || other.kind !== peerKind(one)) continue;
-    const isFirst = one.kind === other.kind ? one.port.name < other.port.name : one.kind === 'router';
-    const [a, b] = isFirst ? [one, other] : [other, one];
+  const connections = new Map<string, Connection>();
+  for (const owned of ports.values()) {
+    const other = ports.get(owned.port.peer ?? '');
+    if (owned.port.peer === null || other === undefined || other === owned || other.kind !== peerKind(owned)) continue;
+    const isFirst = owned.kind === other.kind ? owned.port.name < other.port.name : owned.kind === 'router';
+    const [a, b] = isFirst ? [owned, other] : [other, owned];
     const id = `${a.port.id} ${b.port.id}`;
-    found.set(id, { id, a, b });
+    connections.set(id, { id, a, b });
   }
-  return [...found.values()];
+  return [...connections.values()];
 }
 
-/** The port itself, whatever its router is. */
+/** Whether the port itself is disabled, regardless of its router. */
 export const isDisabled = ({ kind, port }: OwnedPort): boolean =>
   kind === 'router' ? !port.enabled : port.state === 'disabled';
 

@@ -1,7 +1,7 @@
 /**
- * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the places that the Southbound reports. An
- * `id` is the UUID of the Northbound row: the names of switches and routers can be empty, and need not be unique. All
- * lists are sorted by name, unless they say otherwise.
+ * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the chassis bindings that the Southbound
+ * reports. An `id` is the UUID of the Northbound row: the names of switches and routers can be empty, and need not be
+ * unique. All lists are sorted by name, unless they say otherwise.
  */
 export interface LogicalNetwork {
   readonly switches: readonly LogicalSwitch[];
@@ -66,7 +66,7 @@ export interface SwitchPort {
   readonly type: string;
   /** As written, e.g. `02:00:00:00:00:01 10.0.0.1`, `dynamic`, `router`, `unknown`. */
   readonly addresses: readonly string[];
-  /** The first one of `addresses`, or the dynamic one. */
+  /** The first MAC address in `addresses`, or the dynamic one. */
   readonly mac: string | null;
   /** All IP addresses, including the dynamic ones, without prefix length. */
   readonly ips: readonly string[];
@@ -123,7 +123,7 @@ export interface GatewayChassis extends ChassisPlace {
 }
 
 export interface Route {
-  /** Of the static route, or of the router port for a connected one. */
+  /** The id of the static route, or of the router port for a connected one. */
   readonly id: string;
   readonly kind: 'connected' | 'static';
   readonly prefix: string;
@@ -174,9 +174,9 @@ export interface Acl {
 export interface PortGroup {
   readonly id: string;
   readonly name: string;
-  /** Names. */
+  /** The names of its ports. */
   readonly ports: readonly string[];
-  /** Ids. */
+  /** The ids of its ACLs. */
   readonly acls: readonly string[];
 }
 
@@ -224,10 +224,10 @@ export interface Named {
 }
 
 /**
- * What to call a row on a screen: its owner's name for it, its own, or the start of its UUID, which `ovn-nbctl` accepts
+ * Returns the name to display for a row: its alias, its own name, or the start of its UUID, which `ovn-nbctl` accepts
  * too.
  */
 export const titleOf = ({ id, name, alias }: Named): string => alias ?? (name === '' ? id.slice(0, 8) : name);
 
-/** `10.1.0.1` for `10.1.0.1/24`. */
+/** Removes the prefix length from an address: `10.1.0.1` for `10.1.0.1/24`. */
 export const withoutLength = (address: string): string => address.replace(/\/\d+$/, '');

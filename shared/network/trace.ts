@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { Millis } from '../model/observed.ts';
 
-/** Which packet to follow. */
+/** The input of a trace: which packet to follow through the logical network. */
 export const traceInput = {
   /** The name or an IP address of a switch port, or an address outside. */
   from: v.pipe(v.string(), v.minLength(1), v.maxLength(1000)),
@@ -12,40 +12,40 @@ export const traceInput = {
   port: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535))),
   /** The address to send from, for a port that has none. */
   source: v.optional(v.pipe(v.string(), v.maxLength(100))),
-  /** Ask only the rules. */
+  /** Only evaluate the rules, as if all ports were bound and all nodes ran. */
   rules: v.optional(v.boolean()),
-  /** Also send it for real. */
+  /** Also send a real packet. */
   send: v.optional(v.boolean()),
 };
 
 export type TraceInput = v.InferOutput<v.StrictObjectSchema<typeof traceInput, undefined>>;
 
 /**
- * The way of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and
- * nodes on that way.
+ * The path of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and
+ * nodes on that path.
  */
 export interface Trace {
   /** Name of the port. */
   readonly from: string;
-  /** As it was asked for. */
+  /** The destination as it was requested. */
   readonly to: string;
   /** The IP addresses of the packet as it is sent. */
   readonly source: string;
   readonly destination: string;
   readonly protocol: TraceInput['protocol'];
   readonly port: number | null;
-  /** True if only the rules were asked, as if all ports were bound and all nodes ran. */
+  /** True if only the rules were evaluated, as if all ports were bound and all nodes ran. */
   readonly onlyRules: boolean;
-  /** Whether the packet gets there, whatever becomes of its answer. False if that is not known. */
+  /** Whether the packet arrives, whatever becomes of its reply. False if that is not known. */
   readonly delivered: boolean;
-  /** Of the packet and, for a ping or TCP, of its answer. */
+  /** The result for the packet and, for a ping or TCP, its reply. */
   readonly verdict: 'works' | 'fails' | 'unknown';
   /** Without a full stop, e.g. `Delivered to db-1`, `Dropped at db`. */
   readonly headline: string;
   /** In the order of the packet. The first one is the port that sends it. */
   readonly hops: readonly Hop[];
   /**
-   * The way of the answer, from the port that sends it. Empty unless the packet is delivered to one other port, or to a
+   * The path of the reply, from the port that sends it. Empty unless the packet is delivered to one other port, or to a
    * router.
    */
   readonly answer: readonly Hop[];
@@ -53,7 +53,7 @@ export interface Trace {
    * The command as a user would type it in `node`, and all that it printed. Null if the packet would not even be sent.
    */
   readonly simulation: { readonly command: string; readonly node: string; readonly output: string } | null;
-  /** Whether it has ended at a port that is not bound, or another place that the rules alone would pass. */
+  /** Whether the trace ended at a port that is not bound, or at another point that the rules alone would pass. */
   readonly rulesMayDiffer: boolean;
   readonly at: Millis;
   /** Null unless it was sent for real. */
@@ -62,7 +62,7 @@ export interface Trace {
 
 export interface Hop {
   readonly kind: 'port' | 'switch' | 'router';
-  /** Of the port, switch or router. */
+  /** The id of the port, switch or router. */
   readonly id: string;
   readonly name: string;
   /** The node of a bound port, or the gateway chassis on which a router handles the packet. */
@@ -92,18 +92,18 @@ export interface UnparsedRule {
   readonly text: string;
 }
 
-/** The hop at which a packet is dropped, or cannot be followed. */
+/** Returns the hop at which a packet is dropped, or cannot be followed. */
 export const stopOf = (hops: readonly Hop[]): Hop | undefined =>
   hops.find(({ state }) => state === 'dropped' || state === 'unknown');
 
-/** What is wrong with the rules on the way of a packet, each sentence once. */
+/** Lists what is wrong with the rules on a packet's path, each sentence once. */
 export const warningsOf = (hops: readonly Hop[]): readonly string[] => [
   ...new Set(hops.flatMap(({ unparsed = [] }) => unparsed.map(({ text }) => text))),
 ];
 
 /** What became of a real packet. */
 export interface SentPacket {
-  /** Null if it could not be sent, or there was no place to wait for it. */
+  /** Null if it could not be sent, or there was nowhere to wait for it. */
   readonly arrived: boolean | null;
   /**
    * Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not

@@ -1,4 +1,7 @@
-/** Characters of one message, and its levels of objects and arrays. Messages of OVSDB have about ten levels. */
+/**
+ * The limits of one message: its characters, and its nesting depth of objects and arrays. Messages of OVSDB have about
+ * ten levels.
+ */
 const limits = { length: 64 * 1024 * 1024, depth: 100 };
 
 /**
@@ -18,7 +21,7 @@ export class JsonStream {
   push(text: string): unknown[] {
     const values: unknown[] = [];
     let start = 0;
-    // Reading from the pending text would copy all of it for each new piece.
+    // Scan only the new text. Indexing into the pending text would copy all of it for each new piece.
     for (let i = 0; i < text.length; i++) {
       const c = text.charCodeAt(i);
       if (this.#inString) {
@@ -30,7 +33,7 @@ export class JsonStream {
       else if (c === 0x5b) this.#arrays++;
       else if (c === 0x5d) this.#arrays--;
       else if (c === 0x7d && --this.#depth === 0) {
-        this.#keep(text.slice(start, i + 1));
+        this.#append(text.slice(start, i + 1));
         values.push(JSON.parse(this.#pending));
         this.#pending = '';
         start = i + 1;
@@ -38,11 +41,11 @@ export class JsonStream {
       if (this.#depth + this.#arrays > limits.depth)
         throw new RangeError(`a message with more than ${limits.depth} levels`);
     }
-    this.#keep(text.slice(start));
+    this.#append(text.slice(start));
     return values;
   }
 
-  #keep(piece: string): void {
+  #append(piece: string): void {
     if (this.#pending.length + piece.length > limits.length)
       throw new RangeError(`a message of more than ${limits.length / 1024 / 1024} MiB`);
     this.#pending += piece;

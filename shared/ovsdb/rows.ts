@@ -48,9 +48,9 @@ export class Tables {
 }
 
 /**
- * Sets and maps in `modify` are differences: elements that already exist are removed, others are added, and a
- * map key with another value is replaced. Scalars and optional values are replaced (`ovsdb_datum_diff` in
- * ovsdb-data.c: only types with max > 1 use differences).
+ * Applies the `modify` part of an update to a row. Its sets and maps are differences: elements that already exist are
+ * removed, others are added, and a map key with another value is replaced. Scalars and optional values are replaced
+ * (`ovsdb_datum_diff` in ovsdb-data.c: only types with max > 1 use differences).
  */
 export function modified(row: Row, change: Row, sets: readonly string[]): Row {
   const next: Record<string, Json> = { ...row };
@@ -76,10 +76,10 @@ function setDifference(before: Json | undefined, change: Json): Json {
 function mapDifference(before: readonly (readonly [Json, Json])[], change: readonly (readonly [Json, Json])[]): Json {
   const result = new Map(before.map(([key, value]) => [JSON.stringify(key), [key, value] as const]));
   for (const [key, value] of change) {
-    const at = JSON.stringify(key);
-    const old = result.get(at);
-    if (old !== undefined && JSON.stringify(old[1]) === JSON.stringify(value)) result.delete(at);
-    else result.set(at, [key, value]);
+    const keyJson = JSON.stringify(key);
+    const old = result.get(keyJson);
+    if (old !== undefined && JSON.stringify(old[1]) === JSON.stringify(value)) result.delete(keyJson);
+    else result.set(keyJson, [key, value]);
   }
   return [...result.values()];
 }

@@ -12,25 +12,27 @@ export interface TextStream {
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 
-interface Waiting {
+interface PendingCall {
   resolve(result: Json): void;
   reject(error: LabError): void;
   stop(): void;
 }
 
-/** Timers. Passed in, because code in `shared/` cannot use those of Node or the browser. */
+/**
+ * Timers, which are injected because code in `shared/` cannot use those of Node or the browser. `after` returns a
+ * function that cancels.
+ */
 export interface Timers {
   after(ms: number, run: () => void): () => void;
 }
 
 /**
- * One JSON-RPC 1.0 session (RFC 7047 section 4) with an ovsdb-server, or with the unixctl socket of any OVS or
- * OVN daemon (`ovs-appctl` uses the same protocol). Responds to the server's `echo` requests. Every call has a
- * time limit.
+ * One JSON-RPC 1.0 session (RFC 7047 section 4) with an ovsdb-server, or with the unixctl socket of any OVS or OVN
+ * daemon (`ovs-appctl` uses the same protocol). Responds to the server's `echo` requests. Every call has a timeout.
  */
 export class JsonRpcSession {
   #nextId = 0;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingCall>();
   readonly #parser = new JsonStream();
   readonly #closed: string[] = [];
   #onNotify: (method: string, params: Json) => void = () => {};
@@ -60,21 +62,21 @@ export class JsonRpcSession {
   }
 
   /**
-   * @param timeout milliseconds
-   * @throws LabError 'source/silent' at the time limit or if the stream ends, 'source/unreadable' if the server
-   * responds with an error
+   * Sends a request, and returns its result.
+   * @throws LabError 'source/silent' on a timeout or if the stream ends, 'source/unreadable' if the server responds
+   *   with an error
    */
-  call(method: string, params: Json, timeout: number): Promise<Json> {
+  call(method: string, params: Json, timeoutMs: number): Promise<Json> {
     return new Promise((resolve, reject) => {
-      const ended = this.#closed[0];
-      if (ended !== undefined) {
-        reject(new LabError('source/silent', `${this.name} is closed: ${ended}`));
+      const closeReason = this.#closed[0];
+      if (closeReason !== undefined) {
+        reject(new LabError('source/silent', `${this.name} is closed: ${closeReason}`));
         return;
       }
       const id = this.#nextId++;
-      const stop = this.timers.after(timeout, () => {
+      const stop = this.timers.after(timeoutMs, () => {
         this.#waiting.delete(id);
-        reject(new LabError('source/silent', `${this.name} did not respond to ${method} within ${timeout} ms`));
+        reject(new LabError('source/silent', `${this.name} did not respond to ${method} within ${timeoutMs} ms`));
       });
       this.#waiting.set(id, { resolve, reject, stop });
       this.stream.write(JSON.stringify({ method, params, id }));

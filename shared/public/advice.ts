@@ -4,13 +4,13 @@ import type { Millis, Setting } from './common.ts';
 export interface Advice {
   /** How to solve it, in sentences. Commands are in backticks. */
   readonly fix?: string;
-  /** What of `fix` can be done right now, the one that loses least first. Later steps are only in `fix`. */
+  /** The parts of `fix` that can be done right now, the least destructive first. Later steps are only in `fix`. */
   readonly remedies?: readonly Remedy[];
   /** The error that shows the cause. */
   readonly quote?: Quote;
 }
 
-/** Something that helps a lab. The app shows it as a button, and the command line as a command. */
+/** A repair that Quorate offers for a lab. The app shows it as a button, and the command line as a command. */
 export type Remedy =
   | {
       /**
@@ -20,7 +20,7 @@ export type Remedy =
       readonly do: 'start' | 'resume' | 'restore' | 'restart' | 'kill';
       /** The nodes to start, resume, reconnect, restart or kill. */
       readonly nodes: readonly string[];
-      /** What the user has to know before, in whole sentences. The app then asks first. */
+      /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
       readonly caution?: string;
     }
   | {
@@ -31,9 +31,12 @@ export type Remedy =
       readonly node?: string;
       /** The settings of the action. */
       readonly settings?: Readonly<Record<string, Setting>>;
-      /** Set if it brings back an old primary that is away: the product's word for its new role, e.g. `standby`. */
+      /**
+       * Set if the action brings back an old primary that is down or disconnected: the product's name for its new role,
+       * e.g. `standby`.
+       */
       readonly backAs?: string;
-      /** What the user has to know before, in whole sentences. The app then asks first. */
+      /** What the user has to know beforehand, in whole sentences. The app then asks for confirmation. */
       readonly caution?: string;
     }
   | {
@@ -52,12 +55,12 @@ export type Remedy =
   | {
       readonly do: 'remove-member' | 'replace-member';
       readonly node: string;
-      /** Also if it does not respond, or has data that no other node has. */
+      /** Remove the node even if it does not respond, or has data that no other node has. */
       readonly force?: true;
     }
   | {
       readonly do: 'snapshots';
-      /** The snapshot to remove. Without it, they are listed. */
+      /** The snapshot to remove. If absent, the snapshots are listed. */
       readonly remove?: string;
     };
 

@@ -8,25 +8,25 @@ export interface Challenge {
   readonly level: 'easy' | 'medium' | 'hard';
   /** With its recipe and level, it gives the same challenge again. */
   readonly seed: number;
-  /** How far it is. */
+  /** The stage that the challenge has reached. */
   readonly state: 'starting' | 'failed' | 'running' | 'solved' | 'given-up';
   /** What a user would report. */
   readonly report: string;
   /** What solves it, with the results of the last check. */
   readonly goals: readonly ChallengeGoal[];
-  /** Those that were asked for, in their order. */
+  /** The hints that were requested, in their order. */
   readonly hints: readonly ChallengeHint[];
   /** Null until it is solved or given up. */
   readonly ending: ChallengeEnding | null;
 }
 
-/** One of the three things that solve a challenge. */
+/** One of the three conditions that solve a challenge. */
 export interface ChallengeGoal {
   /** A client succeeds, the lab can lose what it could before, or the data from before is there. */
   readonly id: 'client' | 'margin' | 'data';
-  /** The same in words. */
+  /** The condition as text. */
   readonly text: string;
-  /** Null before the first check, and if it could not be told. */
+  /** Null before the first check, and if the check was inconclusive. */
   readonly isMet: boolean | null;
   /** Why it is not met. Can be empty. */
   readonly seen: string;
@@ -34,7 +34,7 @@ export interface ChallengeGoal {
 
 /** A hint of a challenge. */
 export interface ChallengeHint {
-  /** Where to look, the line that says it, or the repair. */
+  /** Where to look, the log line that shows the cause, or the repair. */
   readonly kind: 'where' | 'line' | 'repair';
   /** For `repair`, each is a command for a POSIX shell. */
   readonly lines: readonly string[];
@@ -44,7 +44,7 @@ export interface ChallengeHint {
 export interface ChallengeEnding {
   /** One for each trouble, in the order of their repairs. */
   readonly causes: readonly {
-    /** Of its trouble, as in `quorate recipe test`. */
+    /** The trouble's name, as in `quorate recipe test`. */
     readonly name: string;
     /** What was done to the lab. */
     readonly title: string;

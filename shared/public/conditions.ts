@@ -4,9 +4,9 @@ import type { Entity } from './lab.ts';
 import type { LabLink } from './link.ts';
 
 /**
- * What the conditions of walkthroughs and of `quorate wait` are about: the lab as `inspect` prints it, with three
- * simplifications. Each database has its `quorum`, `entities` is the list itself, and `links` has the faults of all
- * networks.
+ * The data against which the conditions of walkthroughs and of `quorate wait` are evaluated: the lab as `inspect`
+ * prints it, with three simplifications. Each database has its `quorum`, `entities` is the list itself, and `links` has
+ * the faults of all networks.
  */
 export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
   readonly databases: readonly (Database & { readonly quorum: Quorum })[];
@@ -16,7 +16,9 @@ export interface LabFacts extends Omit<Lab, 'databases' | 'entities'> {
 
 /** The quorum of one database, calculated from the responses of its replicas. */
 export interface Quorum {
-  /** Without votes, `quorum` means that one copy is active, `no-leader` that none is, and `split` that several are. */
+  /**
+   * Without votes, `quorum` means that one replica is active, `no-leader` that none is, and `split` that several are.
+   */
   readonly state: 'quorum' | 'no-leader' | 'lost' | 'split' | 'unknown';
   /** Whether the database has votes. If not, `voters` and `needed` are 0. */
   readonly votes: boolean;
@@ -28,11 +30,11 @@ export interface Quorum {
   readonly answering: number;
   /** How many nodes this database can lose, whichever they are, and keep its quorum and its writes. */
   readonly canLose: number;
-  /** If several nodes claim to lead, the one with the newest term. */
+  /** The leader. If several nodes claim to lead, the one with the newest term. */
   readonly leader: string | null;
-  /** The nodes that accept writes: the leader, or all active copies. */
+  /** The nodes that accept writes: the leader, or all active replicas. */
   readonly leaders: readonly string[];
-  /** The nodes with a vote, or without votes those with a copy. */
+  /** The nodes with a vote or, in a database without votes, those with a replica. */
   readonly members: readonly string[];
   /** The newest term of all voters. */
   readonly term: number | null;

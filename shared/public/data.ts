@@ -3,7 +3,7 @@ export interface DataCount {
   /** The product's own name for the kind, e.g. `Logical_Switch`. */
   readonly kind: string;
   readonly count: number;
-  /** Both in words, e.g. `31 switches`. */
+  /** The count and kind as text, e.g. `31 switches`. */
   readonly text: string;
 }
 
@@ -45,7 +45,8 @@ export interface LoadedData extends DataFile {
   /** The paths of all files, as they were given. `file` is the first. */
   readonly files: readonly string[];
   /**
-   * The path of the file that brings back the data from before. It is kept until the next load or the end of the lab.
+   * The path of the backup file with the data from before the load. It is stored until the next load or the end of the
+   * lab.
    */
   readonly earlierData: string;
   /** An estimate of the memory limit that each node needs for it. */

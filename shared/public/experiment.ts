@@ -16,13 +16,13 @@ export interface ExperimentPreview extends ExperimentCard {
   readonly waits: number;
   /** Whether it can make one node's data replace another's. Only then does `--force` matter. */
   readonly mayErase: boolean;
-  /** All mistakes of the file, also those that depend on the lab. It can only be started without any. */
+  /** All validation errors of the file, including those that depend on the lab. It can only be started without any. */
   readonly problems: readonly Problem[];
 }
 
 /** Which experiment ran on which lab. */
 export interface ExperimentSubject {
-  /** What `quorate report` takes. */
+  /** The id that `quorate report` takes. */
   readonly id: string;
   readonly lab: string;
   readonly recipe: string;
@@ -44,9 +44,9 @@ export interface ExperimentSubject {
 /** Numbers of writes, by what their clients were told. */
 export interface WriteCounts {
   readonly acknowledged: number;
-  /** Not sent, or the server said no. */
+  /** Not sent, or rejected by the server. */
   readonly refused: number;
-  /** Without an answer in time, so they can exist or not. */
+  /** Without a response in time, so they may or may not exist. */
   readonly unknown: number;
   /** Acknowledged, and missing at the end. Null if that could not be checked. */
   readonly lost: number | null;
@@ -55,7 +55,7 @@ export interface WriteCounts {
 /** `kept`: no acknowledged write was lost. `unknown`: none was acknowledged, or the final read failed. */
 export type ExperimentVerdict = 'kept' | 'lost' | 'unknown';
 
-/** The result of an experiment. All other times than `at` are milliseconds since `at`. */
+/** The result of an experiment. All times other than `at` are milliseconds since `at`. */
 export interface ExperimentReport extends ExperimentSubject {
   readonly description: string;
   /** Title of the database that was written to. */
@@ -67,12 +67,12 @@ export interface ExperimentReport extends ExperimentSubject {
   readonly why: string | null;
   readonly faults: readonly FaultSpan[];
   readonly writes: WriteCounts & {
-    /** How many of the unknown writes exist. Null like `lost`. */
+    /** How many of the unknown writes exist. Null if `lost` is. */
     readonly unknownPresent: number | null;
-    /** The same for the refused ones. */
+    /** How many of the refused writes exist. Null if `lost` is. */
     readonly refusedPresent: number | null;
   };
-  /** The lost writes, in runs without a lasting write between them. */
+  /** The lost writes, grouped into runs with no surviving write between them. */
   readonly lost: readonly {
     /** The node of their client. */
     readonly node: string;
@@ -120,7 +120,7 @@ export interface FaultSpan {
   readonly nodes: readonly string[];
   /** When its first command was started. */
   readonly from: number;
-  /** When its last command had returned. It took effect in between. */
+  /** When its last command had returned. The fault took effect between `from` and this time. */
   readonly inPlace: number | null;
   /** When it was ended. Null if it was not. */
   readonly to: number | null;
@@ -173,7 +173,7 @@ export interface ExperimentFigures extends ExperimentSubject, WriteCounts {
   /** When the clients began to write. */
   readonly at: Millis;
   readonly verdict: ExperimentVerdict;
-  /** Of all clients. */
+  /** The stale reads of all clients. */
   readonly staleReads: number | null;
   /** The age of the stalest read, in ms. */
   readonly maxAge: number | null;

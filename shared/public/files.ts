@@ -1,7 +1,7 @@
 import type { Setting } from './common.ts';
 import type { NextAction } from './inspection.ts';
 
-/** A mistake in the file of a walkthrough. */
+/** A validation error in the file of a walkthrough. */
 export interface Problem {
   /** Counted from 1. */
   readonly line: number;
@@ -10,7 +10,7 @@ export interface Problem {
   readonly fix?: string;
 }
 
-/** A mistake in a file, or in the folder of a recipe. */
+/** A validation error in a file, or in the folder of a recipe. */
 export interface FileProblem extends Problem {
   /** Only for a recipe: relative to its folder, e.g. `recipe.yaml`. */
   readonly file?: string;
@@ -82,19 +82,19 @@ export interface LabChanges {
   readonly add: number;
   /** The nodes to remove. */
   readonly remove: readonly string[];
-  /** To run after that. */
+  /** The actions to run after that. */
   readonly actions: readonly NextAction[];
   /** The hash of the recipe that the file names now, if the lab has another version. */
   readonly otherVersion?: string;
 }
 
-/** What a file is, and everything that is wrong with it. */
+/** The result of validating a file: what kind it is, and everything that is wrong with it. */
 export interface CheckedFile {
   readonly file: string;
   /** Null if Quorate does not read such files. */
   readonly kind: 'lab file' | 'preseed' | 'walkthrough' | 'experiment' | 'recipe' | null;
   readonly problems: readonly FileProblem[];
-  /** What may not be meant as it is read. The file can be used all the same. */
+  /** Parts that may be read differently than you meant. The file can still be used. */
   readonly warnings: readonly FileProblem[];
   /** What was assumed about the file, e.g. its encoding. */
   readonly notes: readonly string[];

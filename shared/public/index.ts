@@ -1,4 +1,7 @@
-/** The JSON that Quorate promises to scripts. It imports nothing of the model, so that the model can change. */
+/**
+ * The types of the JSON that Quorate prints for scripts, which is a stable interface. They import nothing from the
+ * internal model, so that the model can change.
+ */
 export type * from './advice.ts';
 export type * from './challenge.ts';
 export type * from './common.ts';

@@ -53,7 +53,7 @@ export interface Lab {
   readonly cli?: string | null;
   /** Whether clients can write, and which nodes the lab can lose now. */
   readonly verdict: Verdict;
-  /** The words of `verdict`. */
+  /** The text of `verdict`. */
   readonly headline: {
     /** E.g. `Can lose any 1 node`. */
     readonly text: string;
@@ -65,7 +65,7 @@ export interface Lab {
 
 /** A lab, with what repairs it and how it was deployed. */
 export interface Inspection extends Lab {
-  /** Alternatives that repair the lab. The one that loses least is first. */
+  /** Alternatives that repair the lab, the least destructive first. */
   readonly repairs: readonly {
     /** The command line that does it. */
     readonly command: string;
@@ -97,7 +97,7 @@ export interface LabSummary {
 }
 
 /**
- * The symbol in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
+ * The status icon in the app. `ok`: a check. `warn`: a triangle. `danger`: an octagon. `run`: an arc. `todo`: a dot.
  * `stopped`: a square.
  */
 export type Mark = 'ok' | 'warn' | 'danger' | 'run' | 'todo' | 'stopped';
@@ -112,7 +112,7 @@ export interface Verdict {
   readonly mark: Mark;
   /** How many members can fail at once, whichever they are, so that clients can still write. */
   readonly margin: number;
-  /** The running members without which clients could still write, each taken alone. */
+  /** The running members whose loss, one at a time, would not stop writes. */
   readonly expendable: readonly string[];
   /**
    * Every node and server works, clients can write, and no warning reports a fault. The lab can still be too small to

@@ -6,33 +6,33 @@ import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { quorumOf } from '../../../shared/verdict/quorum.ts';
 
-type Draft = Omit<LabEvent, 'timestamp'>;
+type EventDraft = Omit<LabEvent, 'timestamp'>;
 
 /**
- * Turns successive views of a lab into events. The first view only reports the leaders, the bad links, and where moving
- * addresses and gateways are; after that, every change is an event. If something stops responding, its last values are
- * kept and compared with its next response.
+ * Derives the flight recorder's events by comparing successive views of a lab. The first view only reports the leaders,
+ * the link faults, and where virtual addresses and gateways are; after that, every change is an event. If something
+ * stops responding, its last values are kept and compared with its next response.
  */
 export class ViewChanges {
   readonly #known = new Map<string, string>();
   #members: ReadonlyMap<string, string> | null = null;
   #voters = new Map<string, ReadonlySet<string>>();
   #gateways: ReadonlyMap<string, string> = new Map();
-  #kept: ReadonlyMap<string, EntityView> | null = null;
+  #lastEntities: ReadonlyMap<string, EntityView> | null = null;
 
-  next(view: LabView): readonly Draft[] {
-    const objects = [...this.#entities(view), ...this.#gatewayMoves(view)];
+  next(view: LabView): readonly EventDraft[] {
+    const objects = [...this.#diffEntities(view), ...this.#diffGateways(view)];
     return [
-      ...this.#links(view),
-      ...this.#databases(view),
-      ...this.#memberList(view),
+      ...this.#diffLinks(view),
+      ...this.#diffDatabases(view),
+      ...this.#diffMembers(view),
       ...objects,
-      ...this.#nodes(view),
+      ...this.#diffNodes(view),
     ];
   }
 
-  /** One event for all links, since a partition changes many at once. */
-  #links(view: LabView): readonly Draft[] {
+  /** Returns at most one event for all links, since a partition changes many at once. */
+  #diffLinks(view: LabView): readonly EventDraft[] {
     const overview = overviewOf(view);
     const is = overview.all.map((link) => `${endsOf(link)}: ${link.short}`).join('; ');
     const was = this.#swap('links', is) ?? '';
@@ -42,31 +42,31 @@ export class ViewChanges {
     return [{ type: 'link', action, actor_id: 'links', actor_name: summaryOf(overview) || 'all links', attributes }];
   }
 
-  #databases(view: LabView): readonly Draft[] {
+  #diffDatabases(view: LabView): readonly EventDraft[] {
     return view.databases.flatMap((database) => {
       const { id, title, replicas } = database;
       const quorum = quorumOf(database);
       const term = quorum.term === null ? {} : { term: String(quorum.term) };
-      const draft = (action: string, attributes: Record<string, string>): Draft => ({
+      const draft = (action: string, attributes: Record<string, string>): EventDraft => ({
         type: 'database',
         action,
         actor_id: id,
         actor_name: title,
         attributes: { database: id, ...term, ...attributes },
       });
-      const drafts: Draft[] = [];
+      const drafts: EventDraft[] = [];
       if (quorum.state !== 'unknown' && database.traits.leaderless === true) {
         const action = quorum.state === 'quorum' ? 'quorum' : 'no-quorum';
-        // A group that has never formed has lost nothing.
+        // A group that has never formed has lost no quorum, so an initial `no-quorum` is no event.
         if ((this.#swap(`quorum ${id}`, action) ?? 'no-quorum') !== action) drafts.push(draft(action, {}));
       } else if (quorum.state !== 'unknown') {
         const isSplit = quorum.state === 'split';
         const leader = isSplit ? quorum.leaders.join(', ') : (quorum.leader ?? '');
         const was = this.#swap(`leader ${id}`, leader);
-        const [one, none] = quorum.votes ? ['leader', 'no-leader'] : ['active', 'none-active'];
+        const [leaderAction, noLeaderAction] = quorum.votes ? ['leader', 'no-leader'] : ['active', 'none-active'];
         if (was !== leader && isSplit) drafts.push(draft('split', { nodes: leader, was: was ?? '' }));
-        else if (was !== leader && leader !== '') drafts.push(draft(one, { node: leader, was: was ?? '' }));
-        if (was !== undefined && was !== leader && leader === '') drafts.push(draft(none, { was }));
+        else if (was !== leader && leader !== '') drafts.push(draft(leaderAction, { node: leader, was: was ?? '' }));
+        if (was !== undefined && was !== leader && leader === '') drafts.push(draft(noLeaderAction, { was }));
       }
       if (quorum.term !== null) {
         const was = this.#swap(`term ${id}`, String(quorum.term));
@@ -75,9 +75,9 @@ export class ViewChanges {
       for (const replica of replicas) {
         if (!replica.answers || replica.role === null) continue;
         const was = this.#swap(`role ${id} ${replica.node}`, replica.role);
-        const own = replica.term === null ? {} : { term: String(replica.term) };
+        const replicaTerm = replica.term === null ? {} : { term: String(replica.term) };
         if (was !== undefined && was !== replica.role)
-          drafts.push(draft('role', { node: replica.node, was, is: replica.role, ...own }));
+          drafts.push(draft('role', { node: replica.node, was, is: replica.role, ...replicaTerm }));
       }
       for (const replica of replicas) {
         const is = serverState(replica);
@@ -85,16 +85,16 @@ export class ViewChanges {
         const was = this.#swap(`server ${id} ${replica.node}`, is) ?? is;
         if (was !== is) drafts.push(draft('server', { node: replica.node, was, is }));
       }
-      if (quorum.state !== 'unknown') drafts.push(...this.#servers(id, new Set(quorum.members), draft));
+      if (quorum.state !== 'unknown') drafts.push(...this.#diffVoters(id, new Set(quorum.members), draft));
       return drafts;
     });
   }
 
-  #servers(
+  #diffVoters(
     id: string,
     members: ReadonlySet<string>,
-    draft: (action: string, attributes: Record<string, string>) => Draft,
-  ): readonly Draft[] {
+    draft: (action: string, attributes: Record<string, string>) => EventDraft,
+  ): readonly EventDraft[] {
     const before = this.#voters.get(id);
     this.#voters.set(id, members);
     if (before === undefined) return [];
@@ -104,12 +104,12 @@ export class ViewChanges {
     ];
   }
 
-  #memberList(view: LabView): readonly Draft[] {
+  #diffMembers(view: LabView): readonly EventDraft[] {
     if (!view.members.some((member) => member.answers)) return [];
     const before = this.#members;
     const roles = new Map(view.members.map((member) => [member.name, member.role]));
     this.#members = roles;
-    const draft = (action: string, name: string, attributes: Record<string, string>): Draft => ({
+    const draft = (action: string, name: string, attributes: Record<string, string>): EventDraft => ({
       type: 'member',
       action,
       actor_id: name,
@@ -135,59 +135,61 @@ export class ViewChanges {
     ];
   }
 
-  #entities({ entities }: LabView): readonly Draft[] {
+  #diffEntities({ entities }: LabView): readonly EventDraft[] {
     if (entities?.answers !== true) return [];
-    const before = this.#kept;
-    const kept = new Map(
+    const before = this.#lastEntities;
+    const currentEntities = new Map(
       entities.entities.map((entity) => {
         const key = `${entity.kind} ${entity.name}`;
         // An unknown state is not a change.
         return [key, { ...entity, state: entity.state ?? before?.get(key)?.state ?? null }];
       }),
     );
-    this.#kept = kept;
+    this.#lastEntities = currentEntities;
     const change = (action: string, key: string, was: string, is: string) =>
       was === is ? [] : [entityDraft(action, key, { was, is })];
     if (before === null) {
-      const addresses = [...kept].filter(([, { kind }]) => kind === 'address');
-      return addresses.map(([key, entity]) => entityDraft('on', key, { was: '', is: holders(entity) }));
+      const addresses = [...currentEntities].filter(([, { kind }]) => kind === 'address');
+      return addresses.map(([key, entity]) => entityDraft('on', key, { was: '', is: formatHolders(entity) }));
     }
     return [
-      ...[...kept].flatMap(([key, entity]) => {
+      ...[...currentEntities].flatMap(([key, entity]) => {
         const was = before.get(key);
-        if (was === undefined) return [entityDraft('added', key, { is: entity.state ?? '', on: holders(entity) })];
+        if (was === undefined)
+          return [entityDraft('added', key, { is: entity.state ?? '', on: formatHolders(entity) })];
         return [
           ...change('state', key, was.state ?? '', entity.state ?? ''),
-          ...change('on', key, holders(was), holders(entity)),
+          ...change('on', key, formatHolders(was), formatHolders(entity)),
         ];
       }),
-      ...[...before.keys()].filter((key) => !kept.has(key)).map((key) => entityDraft('removed', key, {})),
+      ...[...before.keys()].filter((key) => !currentEntities.has(key)).map((key) => entityDraft('removed', key, {})),
     ];
   }
 
-  #gatewayMoves({ logical }: LabView): readonly Draft[] {
+  #diffGateways({ logical }: LabView): readonly EventDraft[] {
     if (!logical.nb.answers || !logical.sb.answers) return [];
     const before = this.#gateways;
-    const now = new Map(logical.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
-    this.#gateways = now;
-    const moved = [...now].filter(([key, is]) => is !== (before.get(key) ?? ''));
+    const currentGateways = new Map(logical.gateways?.map(({ port, node }) => [`gateway ${port}`, node ?? '']));
+    this.#gateways = currentGateways;
+    const moved = [...currentGateways].filter(([key, is]) => is !== (before.get(key) ?? ''));
     return [
       ...moved.map(([key, is]) => entityDraft('on', key, { was: before.get(key) ?? '', is })),
-      ...[...before.keys()].filter((key) => !now.has(key)).map((key) => entityDraft('removed', key, {})),
+      ...[...before.keys()].filter((key) => !currentGateways.has(key)).map((key) => entityDraft('removed', key, {})),
     ];
   }
 
-  /** Nodes that stop or start responding. Starts and stops are reported by the engine. */
-  #nodes(view: LabView): readonly Draft[] {
-    return view.nodes.flatMap((node): readonly Draft[] => {
+  /** Returns events for nodes that stop or start responding. Starts and stops are reported by the engine. */
+  #diffNodes(view: LabView): readonly EventDraft[] {
+    return view.nodes.flatMap((node): readonly EventDraft[] => {
       if (node.answers.observedAt === null) return [];
-      const word = node.answers.answers ? 'answers' : 'silent';
-      const was = this.#swap(`node ${node.name}`, word);
-      if (was === undefined || was === word) return [];
-      return [{ type: 'node', action: word, actor_id: node.id, actor_name: node.name, attributes: {} }];
+      const state = node.answers.answers ? 'answers' : 'silent';
+      const was = this.#swap(`node ${node.name}`, state);
+      if (was === undefined || was === state) return [];
+      return [{ type: 'node', action: state, actor_id: node.id, actor_name: node.name, attributes: {} }];
     });
   }
 
+  /** Stores a value, and returns the previous one for this key. */
   #swap(key: string, value: string): string | undefined {
     const before = this.#known.get(key);
     this.#known.set(key, value);
@@ -195,7 +197,10 @@ export class ViewChanges {
   }
 }
 
-/** Null before its first response, and while its node does not run, which the engine reports. */
+/**
+ * Returns a server's state for events. Null before its first response, and while its node is not running, which the
+ * engine reports.
+ */
 function serverState({ answers, asking, kind, observedAt }: Replica): string | null {
   if (kind === 'none' || observedAt === null || asking === true) return null;
   if (answers) return 'responding';
@@ -203,11 +208,11 @@ function serverState({ answers, asking, kind, observedAt }: Replica): string | n
   return kind === 'unknown' ? 'silent' : null;
 }
 
-function entityDraft(action: string, key: string, attributes: Record<string, string>): Draft {
+function entityDraft(action: string, key: string, attributes: Record<string, string>): EventDraft {
   return { type: 'entity', action, actor_id: key, actor_name: key, attributes };
 }
 
-/** E.g. `node-1, node-2`. */
-function holders(entity: EntityView): string {
+/** Lists the nodes that have an entity, e.g. `node-1, node-2`. */
+function formatHolders(entity: EntityView): string {
   return holdersOf(entity).join(', ');
 }

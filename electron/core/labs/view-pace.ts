@@ -1,37 +1,34 @@
+/** One frame of a screen. The first of several changes is sent immediately, the others together after this time. */
+const frameMs = 16;
+/** The longest pause after a view that was slow to build. */
+const maxPauseMs = 200;
 /**
- * Milliseconds, one frame of a screen. The first of several changes is sent immediately, the others together after this
- * time.
+ * The interval between views that no watcher uses. They are still built, since they start probes and time how long a
+ * problem persists.
  */
-const frame = 16;
-/** Most milliseconds that the next view waits after a slow one. */
-const longestRest = 200;
-/**
- * Milliseconds between views that nobody uses. They are still made, since they start probes and time how long a problem
- * lasts.
- */
-const unusedFrame = 100;
+const unusedIntervalMs = 100;
 
 /**
- * What the next view is for. `shown`: watchers follow every change. `awaited`: a watcher waits for just this one.
- * `unused`: all will skip it.
+ * How the next view is used. `shown`: watchers follow every change. `awaited`: a watcher waits for just this one.
+ * `unused`: all watchers will skip it.
  */
 export type ViewUse = 'shown' | 'awaited' | 'unused';
 
-/** Decides when the next view of a lab is made. */
+/** Throttles how often a lab's view is built and sent. */
 export class ViewPace {
   #timer: NodeJS.Timeout | undefined;
   #dueAt = Number.POSITIVE_INFINITY;
-  /** The earliest time for the next view that is shown. */
+  /** The earliest time for the next `shown` view. */
   #nextAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly send: () => void) {}
 
-  changed(use: ViewUse): void {
+  changed(demand: ViewUse): void {
     const now = performance.now();
-    const dueAt = { shown: this.#nextAt, awaited: now, unused: Math.max(this.#nextAt, now + unusedFrame) }[use];
+    const dueAt = { shown: this.#nextAt, awaited: now, unused: Math.max(this.#nextAt, now + unusedIntervalMs) }[demand];
     if (dueAt >= this.#dueAt) return;
     this.cancel();
-    if (use === 'shown' && dueAt <= now) return this.#send();
+    if (demand === 'shown' && dueAt <= now) return this.#send();
     this.#dueAt = dueAt;
     this.#timer = setTimeout(() => this.#send(), dueAt - now);
   }
@@ -42,12 +39,13 @@ export class ViewPace {
   }
 
   #send(): void {
-    const begun = performance.now();
+    const startedAt = performance.now();
     this.#dueAt = Number.POSITIVE_INFINITY;
-    this.#nextAt = begun + frame;
+    this.#nextAt = startedAt + frameMs;
     this.send();
-    // The view of a large lab can take longer than a frame. Answers of the nodes must still be read in time.
-    const took = performance.now() - begun;
-    this.#nextAt = Math.max(this.#nextAt, begun + took + Math.min(2 * took, longestRest));
+    // The view of a large lab can take longer than a frame. Pause after it, so that the nodes' responses are still read
+    // in time.
+    const elapsedMs = performance.now() - startedAt;
+    this.#nextAt = Math.max(this.#nextAt, startedAt + elapsedMs + Math.min(2 * elapsedMs, maxPauseMs));
   }
 }

@@ -7,22 +7,22 @@ export interface WaitOptions {
   /** In milliseconds. */
   readonly timeout: number;
   readonly signal: AbortSignal;
-  readonly onUnmet?: (words: string) => void;
+  readonly onUnmet?: (missing: string) => void;
 }
 
 export interface SettleOptions {
   /** In milliseconds. */
   readonly timeout: number;
-  /** Also wait for warnings that are about to come. A view at the time limit is then marked as `unsettled`. */
+  /** Also wait for warnings that are about to come. If that times out, the view is marked as `unsettled`. */
   readonly warnings?: boolean;
   /** Also measure the usage of the nodes. */
   readonly usage?: boolean | undefined;
-  /** No other view follows, so the sources close at once unless somebody else watches. */
+  /** Set if no further view is needed, so the observers close at once unless somebody else watches. */
   readonly once?: true;
 }
 
 /**
- * The first view in which every source has responded, or the last one within the time limit.
+ * Waits for the first view in which every source has responded. On a timeout, returns the latest view.
  * @throws LabError 'input/unknown'
  */
 export function settledView(lab: string, watch: LabWatch, options: SettleOptions): Promise<LabView> {
@@ -35,13 +35,13 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
     }, options.timeout);
     const finish = () => {
       clearTimeout(timer);
-      undo();
+      unsubscribe();
       if (last === null) reject(unknownLab(lab));
       else resolve(last);
     };
     // `add` may send the first view before it returns.
-    let undo = () => {};
-    undo = watch.add({
+    let unsubscribe = () => {};
+    unsubscribe = watch.add({
       usage: options.usage === true,
       once: options.once === true,
       awaits: isSettled,
@@ -58,10 +58,9 @@ export function settledView(lab: string, watch: LabWatch, options: SettleOptions
 }
 
 /**
- * Resolves when `unmet` returns null for a view. It is called with each view, and returns what is still
- * missing, in words. `onUnmet` gets these words when they change.
- * @throws LabError 'step/timeout' with the last of these words, 'cancelled', 'input/unknown' if the lab is
- * destroyed
+ * Resolves when `unmet` returns null for a view. It is called with each view, and returns a description of what is
+ * still missing. `onUnmet` gets that description when it changes.
+ * @throws LabError 'step/timeout' with the last description, 'cancelled', 'input/unknown' if the lab is destroyed
  */
 export function waitForView(
   lab: string,
@@ -70,17 +69,17 @@ export function waitForView(
 ): Promise<void> {
   const { timeout, signal, onUnmet, unmet } = options;
   return new Promise((resolve, reject) => {
-    let words = 'no response yet';
-    let undo = () => {};
+    let lastMissing = 'no response yet';
+    let unsubscribe = () => {};
     const finish = (error: unknown) => {
       clearTimeout(timer);
       signal.removeEventListener('abort', onAbort);
-      queueMicrotask(() => undo());
+      queueMicrotask(() => unsubscribe());
       if (error === null) resolve();
       else reject(error);
     };
     const timer = setTimeout(
-      () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${words}`)),
+      () => finish(new LabError('step/timeout', `Timed out after ${timeout / 1000} s: ${lastMissing}`)),
       timeout,
     );
     const onAbort = () => finish(new LabError('cancelled', 'Cancelled.'));
@@ -92,17 +91,17 @@ export function waitForView(
     const onView = (view: LabView) => {
       if (!view.observed) return;
       try {
-        const left = unmet(view);
-        if (left === null) finish(null);
-        else if (left !== words) {
-          words = left;
-          onUnmet?.(left);
+        const missing = unmet(view);
+        if (missing === null) finish(null);
+        else if (missing !== lastMissing) {
+          lastMissing = missing;
+          onUnmet?.(missing);
         }
       } catch (error) {
         finish(error);
       }
     };
     const onEnd = (error: WireError | null) => finish(error === null ? unknownLab(lab) : fromWireError(error));
-    undo = watch({ onView, onEnd, usage: false });
+    unsubscribe = watch({ onView, onEnd, usage: false });
   });
 }
