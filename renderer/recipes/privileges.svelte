@@ -3,6 +3,7 @@
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
 
+  /** The privileges that a recipe folder requests, most dangerous first, in the recipe review dialog. */
   interface Props {
     privileges: readonly ReviewedPrivilege[];
   }

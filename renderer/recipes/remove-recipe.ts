@@ -2,7 +2,7 @@ import type { RecipeCard } from '../../shared/model/recipe-card.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
-/** Asks first, then takes a recipe of the user off the list. */
+/** After confirmation, removes one of the user's own recipes from the list of recipes. */
 export async function removeRecipe(shell: Shell, { kind: name, title }: RecipeCard): Promise<void> {
   const labs = (shell.stores.labs ?? []).filter(({ recipe }) => recipe === name).map((lab) => lab.name);
   const agreed = await shell.questions.ask({

@@ -12,56 +12,60 @@
   import { chooseRecipe } from './open-folder.ts';
   import Review from './review.svelte';
 
+  /**
+   * The dialog in which the user reviews a recipe folder's privileges and files, and approves or adds it. If the recipe
+   * is invalid, it lists the validation errors instead.
+   */
   interface Props {
-    /** Another one needs a new instance of this component. */
+    /** The recipe to review, and why. It is read once, so another review needs a new instance of this component. */
     asked: AskedReview;
   }
-  let { asked: given }: Props = $props();
+  let { asked: initialRequest }: Props = $props();
 
-  const asked = untrack(() => given);
-  const { source, purpose } = asked;
+  const request = untrack(() => initialRequest);
+  const { source, purpose } = request;
   const shell = getShell();
   const text = words.recipe;
-  let looked = $state.raw<LookedAtRecipe | null>(null);
+  let inspection = $state.raw<LookedAtRecipe | null>(null);
   let error = $state.raw<WireError | null>(null);
   let isBusy = $state(false);
   let allowsHost = $state(false);
   let trustsFolder = $state(false);
-  let safe = $state<HTMLButtonElement | null>(null);
+  let cancelButton = $state<HTMLButtonElement | null>(null);
 
-  const review = $derived(looked?.review ?? null);
-  const isAsking = $derived(review !== null && purpose !== 'show' && review.origin !== 'shipped');
-  const hostNeeds = $derived(
+  const review = $derived(inspection?.review ?? null);
+  const needsDecision = $derived(review !== null && purpose !== 'show' && review.origin !== 'shipped');
+  const hostPrivileges = $derived(
     (review?.privileges ?? []).filter(({ level, allowed }) => level === 'host' && !allowed).map(({ need }) => need),
   );
   const title = $derived.by(() => {
-    if (review === null) return looked === null && error === null ? text.reading : text.cannotRead;
-    return (!isAsking ? text.title : purpose === 'add' ? text.addQuestion : text.runQuestion)(review.title);
+    if (review === null) return inspection === null && error === null ? text.reading : text.cannotRead;
+    return (!needsDecision ? text.title : purpose === 'add' ? text.addQuestion : text.runQuestion)(review.title);
   });
   const lead = $derived.by(() => {
-    if (looked === null) return {};
-    if (review === null) return { lead: text.mistakes(looked.problems.length) };
+    if (inspection === null) return {};
+    if (review === null) return { lead: text.mistakes(inspection.problems.length) };
     if (review.origin === 'shipped') return { lead: text.shipped };
-    return review.approved ? { lead: text.approved } : isAsking ? { lead: text.lead } : {};
+    return review.approved ? { lead: text.approved } : needsDecision ? { lead: text.lead } : {};
   });
 
-  const close = (isApproved = false) => shell.recipeDialogs.close(asked, isApproved);
+  const close = (isApproved = false) => shell.recipeDialogs.close(request, isApproved);
 
   async function attempt(work: () => Promise<void>): Promise<void> {
     isBusy = true;
     error = null;
     await work().catch((thrown: unknown) => (error = toWireError(thrown)));
     isBusy = false;
-    // The button that was pressed may be gone.
-    await tick().then(() => safe?.focus());
+    // Move the focus to Cancel, because the button that was pressed may have disappeared.
+    await tick().then(() => cancelButton?.focus());
   }
 
-  const look = () => attempt(async () => void (looked = await shell.client.call('recipe.look', source)));
-  void look();
+  const inspect = () => attempt(async () => void (inspection = await shell.client.call('recipe.look', source)));
+  void inspect();
 
   const approve = ({ hash, title: name }: RecipeReview) =>
     attempt(async () => {
-      const allow = allowsHost ? hostNeeds : [];
+      const allow = allowsHost ? hostPrivileges : [];
       await shell.client.call('recipe.approve', { hash, add: purpose === 'add', trustFolder: trustsFolder, allow });
       close(true);
       if (purpose !== 'add') return;
@@ -70,31 +74,33 @@
     });
 </script>
 
-<Dialog open {title} {...lead} width={820} onClose={() => close()} focus={() => safe}>
+<Dialog open {title} {...lead} width={820} onClose={() => close()} focus={() => cancelButton}>
   {#if review !== null}
     <Review {review}>
-      {#if isAsking && hostNeeds.length > 0}
-        <label><input type="checkbox" bind:checked={allowsHost} />{text.allowHost(hostNeeds)}</label>
+      {#if needsDecision && hostPrivileges.length > 0}
+        <label><input type="checkbox" bind:checked={allowsHost} />{text.allowHost(hostPrivileges)}</label>
       {/if}
-      {#if looked?.warnings.length}
+      {#if inspection?.warnings.length}
         <h3>{text.warnings}</h3>
-        <Mistakes problems={looked.warnings} kind="warn" />
+        <Mistakes problems={inspection.warnings} kind="warn" />
       {/if}
     </Review>
-  {:else if looked !== null}
-    <Mistakes problems={looked.problems} />
+  {:else if inspection !== null}
+    <Mistakes problems={inspection.problems} />
   {:else if error !== null}
     <Failure {error} />
   {/if}
   {#snippet actions()}
-    {#if looked !== null && error !== null}<div class="all"><Failure {error} /></div>{/if}
-    {#if isAsking && review?.folder !== undefined}
+    {#if inspection !== null && error !== null}<div class="all"><Failure {error} /></div>{/if}
+    {#if needsDecision && review?.folder !== undefined}
       <label class="all t12"><input type="checkbox" bind:checked={trustsFolder} />{text.trustFolder}</label>
     {/if}
-    <Button bind:element={safe} onclick={() => close()}>{isAsking ? words.common.cancel : words.common.close}</Button>
-    {#if review !== null && isAsking}
+    <Button bind:element={cancelButton} onclick={() => close()}>
+      {needsDecision ? words.common.cancel : words.common.close}
+    </Button>
+    {#if review !== null && needsDecision}
       {@const shown = review}
-      <!-- The second click of a double click was meant for the button that was here before. -->
+      <!-- Ignore the second click of a double-click, which was meant for the button that was here before. -->
       <Button
         kind={allowsHost ? 'danger-primary' : 'primary'}
         busy={isBusy}
@@ -103,7 +109,7 @@
         {purpose === 'approve' ? text.approve : review.approved ? text.addGo : text.approveAndAdd}
       </Button>
     {:else if review === null && 'path' in source}
-      <Button kind="primary" busy={isBusy} onclick={() => void look()}>{text.checkAgain}</Button>
+      <Button kind="primary" busy={isBusy} onclick={() => void inspect()}>{text.checkAgain}</Button>
     {:else if review === null && 'files' in source}
       <Button kind="primary" busy={isBusy} onclick={() => void shell.attempt(chooseRecipe(shell))}>
         {text.chooseAgain}

@@ -6,19 +6,23 @@
   import FileView from './reviewed-file.svelte';
   import TestLine from './test-line.svelte';
 
+  /**
+   * The body of the recipe review dialog: the recipe's name and version, its privileges, and its files, compared with
+   * an earlier version if there is one.
+   */
   interface Props {
     review: RecipeReview;
-    /** Below the privileges. */
+    /** Content shown below the privileges. */
     children: Snippet;
   }
   let { review, children }: Props = $props();
 
   const text = words.recipe;
-  /** More open files make the dialog slow. */
-  const mostOpen = 20;
+  /** The most files that start expanded. More would make the dialog slow. */
+  const maxExpandedFiles = 20;
   const isWorthReading = ({ path, change }: ReviewedFile) =>
     review.earlier === undefined || review.approved ? !path.endsWith('.md') : change !== 'same';
-  const opened = $derived(review.files.filter(isWorthReading).slice(0, mostOpen));
+  const expandedFiles = $derived(review.files.filter(isWorthReading).slice(0, maxExpandedFiles));
 </script>
 
 <dl>
@@ -52,7 +56,7 @@
       </span>{/if}
   </h3>
   {#if review.partial}<p class="sub">{text.partial}</p>{/if}
-  {#each review.files as file (file.path)}<FileView {file} startsOpen={opened.includes(file)} />{/each}
+  {#each review.files as file (file.path)}<FileView {file} startsOpen={expandedFiles.includes(file)} />{/each}
   {#each review.earlier?.removedFiles ?? [] as path (path)}
     <p class="removed"><code>{path}</code> <b class="t12">{text.removed}</b></p>
   {/each}

@@ -4,6 +4,7 @@
   import { words } from '../lib/words.ts';
   import Button from '../parts/button.svelte';
 
+  /** One file in the recipe review dialog: its text, or its diff against the earlier version. */
   interface Props {
     file: ReviewedFile;
     startsOpen: boolean;
@@ -12,8 +13,8 @@
 
   const text = words.recipe;
   let open = $state(untrack(() => startsOpen));
-  let isWhole = $state(false);
-  const kinds: Readonly<Record<string, string>> = { '+': 'added', '-': 'removed', '@': 'place' };
+  let showsWholeFile = $state(false);
+  const diffLineClasses: Readonly<Record<string, string>> = { '+': 'added', '-': 'removed', '@': 'place' };
 </script>
 
 {#snippet name()}
@@ -28,17 +29,17 @@
 {:else}
   <details bind:open>
     <summary>{@render name()}</summary>
-    <!-- Lines wrap, so that nothing can hide far to the right. -->
-    {#if open && (file.difference === undefined || isWhole)}
+    <!-- Long lines wrap, so that no code can be hidden far to the right. -->
+    {#if open && (file.difference === undefined || showsWholeFile)}
       <pre class="listing" role="group" aria-label={file.path}>{file.text}</pre>
     {:else if open}
       <div class="listing" role="group" aria-label={text.difference(file.path)}>
-        {#each file.difference ?? [] as line, index (index)}<p class={kinds[line.charAt(0)]}>{line}</p>{/each}
+        {#each file.difference ?? [] as line, index (index)}<p class={diffLineClasses[line.charAt(0)]}>{line}</p>{/each}
       </div>
     {/if}
     {#if file.difference !== undefined}
-      <Button small kind="quiet" onclick={() => (isWhole = !isWhole)}>
-        {isWhole ? text.onlyChanges : text.wholeFile}
+      <Button small kind="quiet" onclick={() => (showsWholeFile = !showsWholeFile)}>
+        {showsWholeFile ? text.onlyChanges : text.wholeFile}
       </Button>
     {/if}
   </details>

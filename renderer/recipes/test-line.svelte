@@ -10,7 +10,10 @@
   const { test } = $derived(version);
 </script>
 
-<!-- Whether a recipe of the user has passed `quorate recipe test`. A pass of some cases earns no check. -->
+<!--
+  A status line that says whether one of the user's recipes has passed `quorate recipe test`. A run of only some of the
+  cases earns no check mark.
+-->
 <span class:c-danger={test?.passed === false}>
   <Mark
     kind={test?.passed === false ? 'danger' : test === undefined || test.scope === 'part' ? 'todo' : 'ok'}

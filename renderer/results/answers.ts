@@ -19,16 +19,19 @@ const texts: { readonly [K in ResultKind]: KindText<Figures<K>> } = {
   challenge: challengeText,
 };
 
-/** A result in words. */
+/** The texts that the Results page shows for a stored result: its mark and title, its subject and its figures. */
 export interface Described extends Answer {
-  /** What was tried, e.g. `Split brain`. Can be empty. */
+  /** What was tested, e.g. `Split brain`. May be empty. */
   readonly subject: string;
   readonly lead?: string | undefined;
   readonly figures: readonly Figure[];
+  /**
+   * Results with the same `key` are runs of the same test, and `traits` can tell them apart. Null if not comparable.
+   */
   readonly test: { readonly key: string; readonly traits: readonly string[] } | null;
 }
 
-function answered<K extends ResultKind>({ kind, figures, stop }: Answered<K>): Described {
+function describeFigures<K extends ResultKind>({ kind, figures, stop }: Answered<K>): Described {
   const text: KindText<Figures<K>> = texts[kind];
   const test = text.test?.(figures) ?? null;
   return {
@@ -40,7 +43,10 @@ function answered<K extends ResultKind>({ kind, figures, stop }: Answered<K>): D
   };
 }
 
-/** Its title is its answer, or else how its run has ended. A run that ended early never has a check mark. */
+/**
+ * Describes a stored result for display. Its title is its outcome or, if it has no figures, how its run ended. A run
+ * that ended early never gets a check mark.
+ */
 export function describe(result: Result): Described {
   if (result.figures === null) {
     const { how, title } = result.stop;
@@ -48,23 +54,23 @@ export function describe(result: Result): Described {
     const subject = result.kind === 'proof' ? '' : title;
     return { mark, title: words.stop.title(words.kinds[result.kind][0], how), subject, figures: [], test: null };
   }
-  const whole = answered(result);
-  if (result.stop === undefined) return whole;
-  const title = `${whole.title}, ${words.stop.short[result.stop.how]}`;
-  return { ...whole, title, mark: whole.mark === 'danger' ? 'danger' : 'warn' };
+  const description = describeFigures(result);
+  if (result.stop === undefined) return description;
+  const title = `${description.title}, ${words.stop.short[result.stop.how]}`;
+  return { ...description, title, mark: description.mark === 'danger' ? 'danger' : 'warn' };
 }
 
-/** The most recent runs of the same test before a result. @param all newest first */
-export function runsBefore(result: Result, all: readonly Result[], most: number): readonly Result[] {
+/** Lists the most recent runs of the same test before a result. @param allResults newest first */
+export function runsBefore(result: Result, allResults: readonly Result[], maxCount: number): readonly Result[] {
   const key = describe(result).test?.key;
   if (key === undefined) return [];
-  return all
+  return allResults
     .filter((one) => one.kind === result.kind && one.at < result.at && describe(one).test?.key === key)
-    .slice(0, most);
+    .slice(0, maxCount);
 }
 
-/** For each result, its lab and its traits, unless all have them. */
+/** Lists what distinguishes each of these results: its lab and its traits, except those that all of them share. */
 export function differences(results: readonly Result[]): readonly (readonly string[])[] {
-  const all = results.map((result) => [...new Set([result.lab, ...(describe(result).test?.traits ?? [])])]);
-  return all.map((own) => own.filter((trait) => !all.every((other) => other.includes(trait))));
+  const traitLists = results.map((result) => [...new Set([result.lab, ...(describe(result).test?.traits ?? [])])]);
+  return traitLists.map((traits) => traits.filter((trait) => !traitLists.every((other) => other.includes(trait))));
 }

@@ -13,10 +13,14 @@
   import RunsTable from './runs-table.svelte';
   import { resultWords as words } from './words.ts';
 
+  /**
+   * Compares a result with others of its kind on the Results page: an experiment side by side with one other, or a
+   * drill in a table of all drills.
+   */
   interface Props {
-    /** A drill or an experiment. */
+    /** The result of a drill or an experiment. */
     result: Result;
-    /** All of its kind that have figures, including itself. */
+    /** All results of the same kind that have figures, including this one. */
     peers: readonly Result[];
     all: readonly Row[];
     lab: string | null;
@@ -24,27 +28,29 @@
   let { result, peers, all, lab }: Props = $props();
 
   const { client } = getShell();
-  const own = untrack(() => result);
-  const others = $derived(peers.filter(({ id }) => id !== own.id));
-  let other = $state(untrack(() => (runsBefore(own, peers, 1)[0] ?? others[0])?.id ?? ''));
+  const thisResult = untrack(() => result);
+  const others = $derived(peers.filter(({ id }) => id !== thisResult.id));
+  let otherId = $state(untrack(() => (runsBefore(thisResult, peers, 1)[0] ?? others[0])?.id ?? ''));
   const reports = latestAnswer(() =>
-    own.kind === 'experiment'
-      ? Promise.all([own.id, other].map((id) => client.call('experiment.report', { id })))
+    thisResult.kind === 'experiment'
+      ? Promise.all([thisResult.id, otherId].map((id) => client.call('experiment.report', { id })))
       : null,
   );
 
-  function nameOf(one: Result): string {
+  function getLabel(one: Result): string {
     const row = all.find(({ id }) => id === one.id);
     const variant = one.kind === 'drill' && one.figures !== null ? variantOf(one.figures) : '';
     return [row?.labText, variant, row?.subject].filter(Boolean).join(' · ');
   }
 </script>
 
-{#if own.kind === 'experiment'}
+{#if thisResult.kind === 'experiment'}
   <label class="row">
     {words.compare.other}
-    <select bind:value={other}>
-      {#each others as one (one.id)}<option value={one.id}>{nameOf(one)} · {moment(one.at, seconds.now)}</option>{/each}
+    <select bind:value={otherId}>
+      {#each others as one (one.id)}<option value={one.id}>
+          {getLabel(one)} · {moment(one.at, seconds.now)}
+        </option>{/each}
     </select>
   </label>
   {#if reports.error !== null}<Failure error={reports.error} />
@@ -53,8 +59,8 @@
   <RunsTable
     name={words.drill.all}
     results={peers}
-    column={[words.drill.which, peers.map(nameOf)]}
-    own={own.id}
+    column={[words.drill.which, peers.map(getLabel)]}
+    own={thisResult.id}
     {lab}
   />
 {/if}

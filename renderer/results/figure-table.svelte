@@ -1,9 +1,12 @@
 <script lang="ts">
   import Unbroken from '../parts/unbroken.svelte';
 
+  /** A plain table of figures in the report of a result. */
   interface Props {
     name: string;
-    /** The first row has the headings, and the first cell of each other row its name. */
+    /**
+     * The cells. The first row has the column headings, and the first cell of every other row is that row's heading.
+     */
     rows: readonly (readonly string[])[];
   }
   let { name, rows }: Props = $props();

@@ -9,7 +9,7 @@ import Timer from '@lucide/svelte/icons/timer';
 import Zap from '@lucide/svelte/icons/zap';
 import type { RowKind } from './rows.ts';
 
-/** The icon of each kind. */
+/** The icon for each kind of entry on the Results page. */
 export const kindIcons: Readonly<Record<RowKind, LucideIcon>> = {
   drill: Timer,
   proof: ShieldCheck,

@@ -1,33 +1,33 @@
 import type { MarkKind } from '../parts/kinds.ts';
 
-/** What a result says in a few words. */
+/** The outcome of a result in a few words, as the Results page shows it. */
 export interface Answer {
-  /** Null if it is neither good nor bad. */
+  /** The status mark, or null if the outcome is neither good nor bad. */
   readonly mark: MarkKind | null;
-  /** E.g. `68 of 126 writes lost`. */
+  /** The outcome, e.g. `68 of 126 writes lost`. */
   readonly title: string;
 }
 
-/** A number of a result, with its unit. */
+/** A key figure of a result, formatted with its unit. */
 export interface Figure {
   readonly name: string;
   readonly value: string;
   readonly isBad?: boolean;
 }
 
-/** How Results puts the figures `F` of one kind into words. */
+/** The functions that turn the stored figures `F` of one kind of result into texts for the Results page. */
 export interface KindText<F> {
-  /** @param hasStopped whether its run has ended early */
+  /** Returns the outcome. @param hasStopped whether the result's run ended early */
   answer(figures: F, hasStopped?: boolean): Answer;
-  /** What was tried, e.g. `Split brain`. Can be empty. */
+  /** Returns what was tested, e.g. `Split brain`. May be empty. */
   subject(figures: F): string;
-  /** The sentences below the answer, if the figures have all that they need. */
+  /** Returns the sentences below the outcome. Only defined for kinds whose figures suffice for that. */
   lead?(figures: F, hasStopped: boolean): string;
-  /** At most four, always the same ones. */
+  /** Returns the key figures: at most four, and the same ones for every result of the kind. */
   figures(figures: F): readonly Figure[];
   /**
-   * For "The same test before": `key` is equal for runs of one test, and `traits` are what can differ apart from the
-   * lab.
+   * Identifies the test, for the section "The same test before". Runs of the same test have equal keys, and `traits`
+   * lists what can differ between them besides the lab.
    */
   test?(figures: F): { readonly key: string; readonly traits: readonly string[] };
 }

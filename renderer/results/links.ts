@@ -6,31 +6,34 @@ import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { resultWords } from './words.ts';
 
-/** Where the result of a run is shown, inside the screen of its lab. Null for a run that leaves none. */
+/** Returns the route to a run's result, within the screen of its lab. Null for a run that produces no result. */
 export function routeOfResult(run: RunView): ResultsRoute | null {
   const result = resultOfRun(run);
   return result && resultsRoute(run.lab, result.id);
 }
 
-/** The stored result of a run, once there is one. Reactive. */
+/** Finds the stored result of a run, once there is one. Reactive. */
 export function storedResultOf({ stores }: Shell, run: RunView): Result | undefined {
   const id = resultOfRun(run)?.id;
   return stores.results?.find((result) => result.id === id);
 }
 
-/** Whether it belongs to the lab that has this name now. */
+/** Whether a result belongs to the current lab of this name, rather than to an earlier one. */
 export const isOfLab = (result: Pick<Result, 'lab' | 'ofEarlierLab'>, lab: string): boolean =>
   result.lab === lab && result.ofEarlierLab !== true;
 
 /**
- * How many results a lab has, or all labs. Snapshots do not count, since listing them takes the engine some time.
- * Reactive.
+ * Counts the results of a lab or, for null, of all labs. Snapshots are not counted, because listing them takes the
+ * engine some time. Reactive.
  */
 export function resultCount({ stores }: Shell, lab: string | null): number {
   return (stores.results ?? []).filter((result) => lab === null || isOfLab(result, lab)).length;
 }
 
-/** For the palette. @param lab the lab whose screen is shown */
+/**
+ * Returns the command palette's entries that open the Results page.
+ * @param lab the lab whose screen is shown, if any
+ */
 export function resultActions(shell: Shell, lab: string | null): readonly Action[] {
   const { all, of, also } = resultWords.palette;
   const group = words.palette.groups.go;

@@ -4,9 +4,10 @@
   import Unbroken from '../parts/unbroken.svelte';
   import Part from './part.svelte';
 
+  /** A titled list in a result's report. Each line has a status mark, a text or link, and a time. */
   interface Props {
     title: string;
-    /** `time` stands at the end of its line. */
+    /** The lines. `time` is shown at the right end. */
     lines: readonly { mark: MarkKind | null; text: string; time: string; href?: string }[];
   }
   let { title, lines }: Props = $props();

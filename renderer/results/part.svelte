@@ -1,9 +1,10 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
+  /** A titled section of a result's report on the Results page. */
   interface Props {
     title: string;
-    /** Beside the title. */
+    /** Dimmed text beside the title. */
     note?: string;
     children: Snippet;
   }

@@ -1,9 +1,12 @@
 import type { Snippet } from 'svelte';
 
-/** What the report of every kind places between its own parts. */
+/**
+ * The props that the reports of drills, proofs and experiments share: two common sections, which each report places
+ * among its own.
+ */
 export interface ReportProps {
-  /** "The same test before", after the plot or table. */
+  /** The section "The same test before", placed after the plot or table. */
   readonly before: Snippet;
-  /** The last of the folded details. */
+  /** The collapsed list of the run's steps, placed last. */
   readonly steps: Snippet;
 }

@@ -29,33 +29,40 @@
   import { resultWords as words } from './words.ts';
   import WritingReport from './writing/report.svelte';
 
+  /**
+   * The right half of the Results page for a stored result. It loads the full report, shows the one for the result's
+   * kind, and offers to save it, compare it or run the test again.
+   */
   interface Props {
     row: Row;
-    /** Another result needs a new instance of this component. */
+    /** The result. Another result needs a new instance of this component. */
     result: Result;
-    /** Of all labs. */
+    /** The list entries of all labs. */
     all: readonly Row[];
-    /** The lab in whose screen it is shown. */
+    /** The lab in whose screen the result is shown, or null on the page of all labs. */
     lab: string | null;
     onRunAgain: ((result: Result) => void) | undefined;
   }
   let { row, result, all, lab, onRunAgain }: Props = $props();
 
-  /** Compare… has all of them. */
-  const mostBefore = 5;
+  /** The most earlier runs listed under "The same test before". Compare… shows all of them. */
+  const maxEarlierRuns = 5;
   const shell = getShell();
   const { client, stores } = shell;
-  let compares = $state(false);
+  let isComparing = $state(false);
 
-  /** Its report grows until its run ends, and when the node of a drill is brought back. */
-  const version = $derived(JSON.stringify([result, stores.runs?.some((run) => run.lab === result.lab)]));
-  const loaded = latestAnswer(() => (version === '' ? null : untrack(() => loadWhole(client, result))));
-  const whole = $derived(loaded.value);
+  /**
+   * A key that changes when the report must be reloaded. A report grows until its run ends, and when a drill's node is
+   * brought back.
+   */
+  const reloadKey = $derived(JSON.stringify([result, stores.runs?.some((run) => run.lab === result.lab)]));
+  const loaded = latestAnswer(() => (reloadKey === '' ? null : untrack(() => loadWhole(client, result))));
+  const report = $derived(loaded.value);
   const peers = $derived(
     (stores.results ?? []).filter(({ kind, figures }) => kind === result.kind && figures !== null),
   );
   const drills = $derived(peers.flatMap((one) => (one.kind === 'drill' ? (one.figures ?? []) : [])));
-  const sameTest = $derived([result, ...runsBefore(result, peers, mostBefore)]);
+  const sameTest = $derived([result, ...runsBefore(result, peers, maxEarlierRuns)]);
   const comparison = $derived.by(() => {
     if (result.figures === null || peers.length < 2) return null;
     if (result.kind === 'drill') return { title: words.drill.all, lead: words.drill.allLead };
@@ -63,7 +70,7 @@
       ? { title: words.experiment.comparison, lead: words.experiment.sameAxis }
       : null;
   });
-  const compared = $derived(compares ? comparison : null);
+  const activeComparison = $derived(isComparing ? comparison : null);
 </script>
 
 {#snippet before()}
@@ -82,41 +89,43 @@
 {/snippet}
 
 {#snippet steps()}
-  <Fold title={words.steps} count={whole?.steps?.length ?? 0} open={result.figures === null}>
-    <StepList steps={whole?.steps ?? []} />
+  <Fold title={words.steps} count={report?.steps?.length ?? 0} open={result.figures === null}>
+    <StepList steps={report?.steps ?? []} />
   </Fold>
 {/snippet}
 
 <Sheet
   {row}
-  title={compared?.title}
-  lead={compared?.lead ?? describe(result).lead ?? leadOf(result, whole)}
-  figures={compared === null ? describe(result).figures : []}
+  title={activeComparison?.title}
+  lead={activeComparison?.lead ?? describe(result).lead ?? leadOf(result, report)}
+  figures={activeComparison === null ? describe(result).figures : []}
 >
   {#snippet actions()}
-    <Menu name={words.save.menu} kind="plain" items={whole === null ? [] : saveItems(shell, result, whole, drills)}>
+    <Menu name={words.save.menu} kind="plain" items={report === null ? [] : saveItems(shell, result, report, drills)}>
       {#snippet trigger()}<Icon icon={Download} />{words.save.menu}<Icon icon={ChevronDown} size={14} />{/snippet}
     </Menu>
     {#if comparison !== null}
-      <Button onclick={() => (compares = !compares)}>{compares ? words.compare.back : words.compare.open}</Button>
+      <Button onclick={() => (isComparing = !isComparing)}>
+        {isComparing ? words.compare.back : words.compare.open}
+      </Button>
     {/if}
     {#if onRunAgain !== undefined && trialKinds.some((kind) => kind === result.kind)}
       <Button icon={RotateCw} onclick={() => onRunAgain(result)}>{words.again}</Button>
     {/if}
   {/snippet}
   {#if loaded.error !== null}<Failure error={loaded.error} />{/if}
-  {#if compared !== null}<Compare {result} {peers} {all} {lab} />
-  {:else if whole?.drill?.at != null}<DrillReport drill={whole.drill} {before} {steps} />
-  {:else if whole?.proof !== undefined}<ProofReport proof={whole.proof} {before} {steps} />
-  {:else if whole?.experiment !== undefined}<ExperimentReport view={whole.experiment} {before} {steps} />
+  {#if activeComparison !== null}<Compare {result} {peers} {all} {lab} />
+  {:else if report?.drill?.at != null}<DrillReport drill={report.drill} {before} {steps} />
+  {:else if report?.proof !== undefined}<ProofReport proof={report.proof} {before} {steps} />
+  {:else if report?.experiment !== undefined}<ExperimentReport view={report.experiment} {before} {steps} />
   {:else if result.kind === 'incident'}<IncidentReport incident={result.figures} />
-  {:else if result.kind === 'challenge' && whole !== null}<ChallengeEnding
+  {:else if result.kind === 'challenge' && report !== null}<ChallengeEnding
       causes={result.figures.causes}
-      typed={whole.typed ?? []}
+      typed={report.typed ?? []}
     />
   {:else if result.kind === 'writing'}<WritingReport counts={result.figures} results={stores.results ?? []} {lab} />
-  {:else if whole?.traffic !== undefined}<Part title={words.capture.traffic}>
-      <TrafficTable conversations={whole.traffic} isOnPage />
+  {:else if report?.traffic !== undefined}<Part title={words.capture.traffic}>
+      <TrafficTable conversations={report.traffic} isOnPage />
     </Part>
-  {:else if whole !== null}{@render before()}{@render steps()}{/if}
+  {:else if report !== null}{@render before()}{@render steps()}{/if}
 </Sheet>

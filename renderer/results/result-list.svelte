@@ -14,11 +14,12 @@
     readonly showsAll: boolean;
     readonly kind: RowKind | null;
   }
+  /** The list at the left of the Results page, grouped by day, with filters for the lab and the kind of result. */
   interface Props extends Filter {
     lab: string | null;
     rows: readonly Row[];
     shownId: string | undefined;
-    /** What is missing from the list. */
+    /** A note on what is missing from the list, or null. */
     note: string | null;
     onFilter: (filter: Filter) => void;
   }
@@ -27,17 +28,20 @@
   const { router } = getShell();
   const words = resultWords.list;
   const kinds = Object.keys(resultWords.kinds) as readonly RowKind[];
-  /** The list is only made again each minute. */
+  /** The current minute, so that the day headings are recomputed once a minute instead of every second. */
   const minute = $derived(Math.floor(seconds.now / 60_000));
   const days = $derived(byDay(rows, minute * 60_000));
   const tabStop = $derived(rows.some(({ id }) => id === shownId) ? shownId : rows[0]?.id);
   let list = $state<HTMLElement | null>(null);
 
-  const linkOf = (id: string | undefined) =>
+  const findLink = (id: string | undefined) =>
     [...(list?.querySelectorAll('a') ?? [])].find((link) => link.dataset['id'] === id);
-  $effect(() => linkOf(shownId)?.scrollIntoView({ block: 'nearest' }));
+  $effect(() => findLink(shownId)?.scrollIntoView({ block: 'nearest' }));
 
-  /** The list is one stop for Tab, because it can have hundreds of rows. */
+  /**
+   * Moves through the list with the arrow keys, Home and End. The list is a single tab stop, because it can have
+   * hundreds of rows.
+   */
   function onkeydown(event: KeyboardEvent, from: Row): void {
     const index = rows.indexOf(from);
     const to = { ArrowDown: index + 1, ArrowUp: index - 1, Home: 0, End: rows.length - 1 }[event.key];
@@ -45,7 +49,7 @@
     if (row === undefined) return;
     event.preventDefault();
     router.replace(resultsRoute(lab, row.id));
-    linkOf(row.id)?.focus();
+    findLink(row.id)?.focus();
   }
 </script>
 

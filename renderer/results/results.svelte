@@ -16,12 +16,19 @@
   import SnapshotDetail from './snapshot-detail.svelte';
   import { resultWords as words } from './words.ts';
 
+  /**
+   * The Results page: a list of stored results and snapshots, and the details of the selected one. It appears within a
+   * lab's screen, or on its own for all labs.
+   */
   interface Props {
-    /** The lab in whose screen it is shown. Null for the page of all labs. */
+    /** The lab in whose screen the page is shown, or null for the page of all labs. */
     lab: string | null;
-    /** The result in the route. Without one, the newest is shown. */
+    /** The id of the result in the route. If undefined, the newest is shown. */
     id: string | undefined;
-    /** Without it, there is no "Run again…". It is offered for drills, proofs and experiments. */
+    /**
+     * The handler of "Run again…", which is offered for drills, proofs and experiments. If omitted, there is no such
+     * button.
+     */
     onRunAgain?: (result: Result) => void;
   }
   let { lab, id, onRunAgain }: Props = $props();
@@ -34,30 +41,30 @@
   let kind = $state<RowKind | null>(null);
   let main = $state<HTMLElement | null>(null);
 
-  /** Without an engine, a lab that is not listed can still exist. */
+  /** Whether a lab is known to be destroyed. While no engine is available, a lab that is not listed can still exist. */
   const isGone = (name: string) => shell.canDeploy && stores.labs !== null && stores.lab(name) === undefined;
-  const all = $derived(rowsOf(stores.results ?? [], snapshots.all ?? [], isGone));
-  const own = $derived(all.filter((row) => lab === null || showsAll || isOfLab(row, lab)));
-  const rows = $derived(own.filter((row) => kind === null || row.kind === kind));
-  const wanted = $derived(id === snapshotsId ? undefined : id);
-  const shown = $derived(wanted === undefined ? rows[0] : all.find((row) => row.id === wanted));
-  const shownId = $derived(shown?.id);
+  const allRows = $derived(rowsOf(stores.results ?? [], snapshots.all ?? [], isGone));
+  const labRows = $derived(allRows.filter((row) => lab === null || showsAll || isOfLab(row, lab)));
+  const rows = $derived(labRows.filter((row) => kind === null || row.kind === kind));
+  const requestedId = $derived(id === snapshotsId ? undefined : id);
+  const shownRow = $derived(requestedId === undefined ? rows[0] : allRows.find((row) => row.id === requestedId));
+  const shownId = $derived(shownRow?.id);
   const awaitsSnapshots = $derived(snapshots.all === null && snapshots.error === null && shell.canDeploy);
   const isLoading = $derived(stores.results === null || awaitsSnapshots);
 
   $effect.pre(() => {
     if (id === snapshotsId) [kind, showsAll] = ['snapshot', false];
   });
-  // A link can lead to a result that the filters hide.
+  // A link can lead to a result that the filters hide, so widen them.
   $effect.pre(() => {
     if (shownId === undefined) return;
     untrack(() => {
-      if (!own.some((row) => row.id === shownId)) showsAll = true;
+      if (!labRows.some((row) => row.id === shownId)) showsAll = true;
       if (!rows.some((row) => row.id === shownId)) kind = null;
     });
   });
 
-  function filter(next: { readonly showsAll: boolean; readonly kind: RowKind | null }): void {
+  function applyFilter(next: { readonly showsAll: boolean; readonly kind: RowKind | null }): void {
     ({ showsAll, kind } = next);
     if (!rows.some((row) => row.id === id)) router.replace(resultsRoute(lab));
   }
@@ -65,7 +72,7 @@
   async function onRemoved(): Promise<void> {
     await snapshots.read();
     router.replace(resultsRoute(lab));
-    // The button that had the focus is gone.
+    // The button that had the focus has disappeared with the snapshot.
     main?.focus();
   }
 </script>
@@ -78,21 +85,21 @@
     {showsAll}
     {kind}
     note={snapshots.error === null ? null : words.list.noSnapshots(snapshots.error.message)}
-    onFilter={filter}
+    onFilter={applyFilter}
   />
-  {#if shown !== undefined}
-    {#key shown.id}
-      {#if 'result' in shown.source}
-        <ResultDetail row={shown} result={shown.source.result} {all} {lab} {onRunAgain} />
+  {#if shownRow !== undefined}
+    {#key shownRow.id}
+      {#if 'result' in shownRow.source}
+        <ResultDetail row={shownRow} result={shownRow.source.result} all={allRows} {lab} {onRunAgain} />
       {:else}
-        <SnapshotDetail row={shown} snapshot={shown.source.snapshot} isGone={isGone(shown.lab)} {onRemoved} />
+        <SnapshotDetail row={shownRow} snapshot={shownRow.source.snapshot} isGone={isGone(shownRow.lab)} {onRemoved} />
       {/if}
     {/key}
   {:else}
     <div class="none">
       <h1 class="unseen">{words.title}</h1>
       {#if isLoading}<p class="dim">{words.loading}</p>
-      {:else if wanted !== undefined}<Empty title={words.unknown.title} text={words.unknown.text(maxResults)} />
+      {:else if requestedId !== undefined}<Empty title={words.unknown.title} text={words.unknown.text(maxResults)} />
       {:else if kind === 'snapshot' && lab !== null && !isGone(lab)}
         {@const take = () => void shell.attempt(new SnapshotTasks(shell).take(lab))}
         <Empty title={pageWords.snapshots.none} text={pageWords.snapshots.noneText(lab)}>

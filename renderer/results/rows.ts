@@ -8,30 +8,34 @@ import { resultWords } from './words.ts';
 
 const words = resultWords.list;
 
+/** The kinds of entries on the Results page. */
 export type RowKind = ResultKind | 'snapshot';
 
-/** An entry of the list. */
+/** An entry in the list of the Results page: a stored result or a snapshot. */
 export interface Row extends Answer, Pick<Result, 'id' | 'lab' | 'at' | 'ofEarlierLab'> {
   readonly kind: RowKind;
-  /** E.g. `Split brain`. Can be empty. */
+  /** What was tested, e.g. `Split brain`. May be empty. */
   readonly subject: string;
-  /** The name of its lab, and whether that was destroyed. */
+  /** The name of the entry's lab, with a note if that lab was destroyed. */
   readonly labText: string;
   readonly source: { readonly result: Result } | { readonly snapshot: Snapshot };
 }
 
-/** Newest first. @param isGone whether it is known that no lab has this name */
+/**
+ * Builds the list of results and snapshots, newest first.
+ * @param isGone whether it is known that no lab has this name
+ */
 export function rowsOf(
   results: readonly Result[],
   snapshots: readonly Snapshot[],
   isGone: (lab: string) => boolean,
 ): readonly Row[] {
   const labText = (lab: string, isEarlier = false) => (isEarlier || isGone(lab) ? words.destroyed(lab) : lab);
-  const ofResults = results.map((result): Row => {
+  const resultRows = results.map((result): Row => {
     const { mark, title, subject } = describe(result);
     return { ...result, mark, title, subject, labText: labText(result.lab, result.ofEarlierLab), source: { result } };
   });
-  const ofSnapshots = snapshots.map((snapshot): Row => {
+  const snapshotRows = snapshots.map((snapshot): Row => {
     const { lab, name, takenAt, complete, bytes } = snapshot;
     return {
       id: `snapshot:${lab}:${name}`,
@@ -45,10 +49,13 @@ export function rowsOf(
       source: { snapshot },
     };
   });
-  return [...ofResults, ...ofSnapshots].toSorted((a, b) => b.at - a.at);
+  return [...resultRows, ...snapshotRows].toSorted((a, b) => b.at - a.at);
 }
 
-/** E.g. `Today`, `19 Dec`, and with the year if it is another one. An interrupted snapshot has the time 0. */
+/**
+ * Formats the day of an entry, e.g. `Today` or `19 Dec`, with the year unless it is the current one. The time 0, which
+ * an interrupted snapshot has, means unknown.
+ */
 export function dayOf(at: number, now: number): string {
   if (at === 0) return words.undated;
   const [day, today] = [new Date(at), new Date(now)];
@@ -59,7 +66,7 @@ export function dayOf(at: number, now: number): string {
   return day.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year });
 }
 
-/** In the order of the rows. */
+/** Groups entries by day, keeping their order. */
 export function byDay(rows: readonly Row[], now: number): readonly (readonly [day: string, rows: readonly Row[]])[] {
   const days = new Map<string, Row[]>();
   for (const row of rows) {

@@ -10,15 +10,19 @@
   import { timeOf } from './drill/result-table.ts';
   import { resultWords as words } from './words.ts';
 
+  /**
+   * A table on the Results page that compares the figures of several runs, one per row. Drills also get a bar for their
+   * failover time.
+   */
   interface Props {
     name: string;
-    /** Of one kind, and all with figures. */
+    /** The results to compare. They are of one kind, and all have figures. */
     results: readonly Result[];
     /** The second column: its heading, and a text for each result. */
     column: readonly [string, readonly string[]];
-    /** The id of the result that is shown. */
+    /** The id of the result that is currently open. */
     own: string;
-    /** The lab in whose screen the links stay. */
+    /** The lab in whose screen the links open, or null for the page of all labs. */
     lab: string | null;
   }
   let { name, results, column, own, lab }: Props = $props();

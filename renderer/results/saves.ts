@@ -11,16 +11,19 @@ import { resultWords } from './words.ts';
 
 const words = resultWords.save;
 
-/** The files that a result can be saved as. @param drills those of all labs, which make the rows of a CSV file */
+/**
+ * Builds the Save menu of a result, with one item per file format.
+ * @param drills the drills of all labs, which become the rows of the CSV file
+ */
 export function saveItems(
   shell: Shell,
   result: Result,
-  whole: Whole,
+  report: Whole,
   drills: readonly StoredDrill[],
 ): readonly MenuItem[] {
-  const { experiment } = whole;
+  const { experiment } = report;
   const name = experiment === undefined ? result.id : `${experiment.lab}-${experiment.name}-${experiment.id}`;
-  const json = () => `${JSON.stringify(experiment ?? { ...result, ...whole })}\n`;
+  const json = () => `${JSON.stringify(experiment ?? { ...result, ...report })}\n`;
   const csv = () => saveText('drills.csv', csvOf(drills), 'text/csv');
   const pcap = () =>
     void shell.attempt(savePcap(name, (from) => shell.client.call('result.file', { id: result.id, from })));

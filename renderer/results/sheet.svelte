@@ -10,9 +10,13 @@
   import type { Row } from './rows.ts';
   import { resultWords as words } from './words.ts';
 
+  /**
+   * The frame that the details of all results and snapshots share on the Results page: a header with actions, the
+   * outcome as the title, the key figures, and the report.
+   */
   interface Props {
     row: Row;
-    /** In the place of the row's answer. */
+    /** A title that replaces the row's outcome. */
     title?: string | undefined;
     /** The sentences below the title. */
     lead: string;
@@ -26,9 +30,7 @@
   const about = $derived([row.subject, row.labText, row.at === 0 ? '' : moment(row.at, seconds.now)]);
 </script>
 
-<!--
-  The frame of every result: the answer first, then its figures. It can be focused, so that the keyboard can scroll it.
--->
+<!-- Focusable, so that it can be scrolled with the keyboard. -->
 <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
 <article tabindex="0" aria-labelledby={id}>
   <div class="head">

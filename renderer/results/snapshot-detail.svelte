@@ -13,10 +13,13 @@
   import Sheet from './sheet.svelte';
   import { resultWords } from './words.ts';
 
+  /**
+   * The right half of the Results page for a snapshot: its size, age and nodes, with buttons to restore or remove it.
+   */
   interface Props {
     row: Row;
     snapshot: Snapshot;
-    /** Whether its lab was destroyed. */
+    /** Whether the snapshot's lab was destroyed. */
     isGone: boolean;
     onRemoved: () => Promise<void>;
   }
@@ -37,7 +40,8 @@
   ]);
 
   async function restore(): Promise<void> {
-    // With a question, the button has to stay usable, so that the focus can return to it.
+    // Mark the button busy only if the lab is gone. Otherwise a confirmation opens, and the button must stay enabled so
+    // that the focus can return to it.
     isRestoring = isGone;
     await tasks.restore(snapshot);
     isRestoring = false;

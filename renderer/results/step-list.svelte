@@ -3,6 +3,7 @@
   import Unbroken from '../parts/unbroken.svelte';
   import { resultWords as words } from './words.ts';
 
+  /** The steps of a finished run with their commands, in the report of a result. */
   interface Props {
     steps: readonly ReportedStep[];
   }

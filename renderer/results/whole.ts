@@ -6,34 +6,37 @@ import type { Result } from '../../shared/model/result.ts';
 import type { Client } from '../../shared/rpc/client.ts';
 import { resultWords as words } from './words.ts';
 
-/** Everything that is kept of a result apart from its figures. Empty if nothing is. */
+/** Everything that is stored for a result besides its figures. Empty if nothing else is stored. */
 export interface Whole extends ResultReport {
   readonly experiment?: ExperimentReport;
 }
 
-/** @throws the backend's error, unless that only says that there is no report */
+/**
+ * Loads the full report of a result.
+ * @throws the backend's error, except the one that says that an experiment has no report
+ */
 export async function loadWhole(client: Client, { kind, id }: Pick<Result, 'kind' | 'id'>): Promise<Whole> {
-  const missing = (error: unknown) => {
+  const ignoreMissing = (error: unknown) => {
     if (toWireError(error).code !== 'input/unknown') throw error;
     return null;
   };
   const [report, experiment] = await Promise.all([
     client.call('result.report', { kind, id }),
-    kind === 'experiment' ? client.call('experiment.report', { id }).catch(missing) : null,
+    kind === 'experiment' ? client.call('experiment.report', { id }).catch(ignoreMissing) : null,
   ]);
   return { ...report, ...(experiment && { experiment }) };
 }
 
-/** The sentences below the answer. Empty while the report is on its way. */
-export function leadOf(result: Result, whole: Whole | null): string {
+/** Returns the sentences below a result's title. Empty while the report is still loading (`report` is null). */
+export function leadOf(result: Result, report: Whole | null): string {
   const { stop } = result;
   if (stop !== undefined && stop.how !== 'cancelled') return stop.cause ?? words.stop.killed;
-  if (whole === null || result.figures === null) return '';
-  const { drill, proof, experiment } = whole;
+  if (report === null || result.figures === null) return '';
+  const { drill, proof, experiment } = report;
   if (drill !== undefined) return words.drill.lead(drill.fault, drill.target.node, drill.database, drill.canary.from);
   if (proof !== undefined) return words.proof.claim(proof.headline);
   if (experiment === undefined)
-    return result.kind === 'experiment' || whole.steps === undefined ? words.onlyFigures : '';
+    return result.kind === 'experiment' || report.steps === undefined ? words.onlyFigures : '';
   const first = experiment.verdict === 'unknown' ? [] : findings(experiment).slice(0, 1);
   return [`${verdictWords(experiment)?.replace(/\.$/, '') ?? ''}.`, ...first].join(' ');
 }

@@ -20,13 +20,13 @@ const writeEffects: Readonly<Record<WriteEffect, string>> = {
   unknown: 'effect unknown',
 };
 
-/** The texts of Results. The sentences that the command line also prints are in `shared/`. */
+/** The texts of the Results page. The sentences that the command line also prints are in `shared/`. */
 export const resultWords = {
   title: 'Results',
   palette: {
     all: 'Show the results of all labs',
     of: (lab: string) => `Show the results of ${lab}`,
-    /** Further words that find them, among them those of the screens that Results has replaced. */
+    /** Further search terms that find these entries in the command palette. */
     also: 'compare drills, experiment reports, proof, proofs',
   },
   kinds: {
@@ -60,7 +60,8 @@ export const resultWords = {
   },
   unknown: {
     title: 'This result is not here',
-    text: (most: number) => `Its run has not ended yet, or it was removed. The last ${most} of each kind are kept.`,
+    text: (maxCount: number) =>
+      `Its run has not ended yet, or it was removed. The last ${maxCount} of each kind are kept.`,
   },
 
   save: {
@@ -190,7 +191,7 @@ export const resultWords = {
   capture: {
     figures: { packets: 'Packets', size: 'Size' },
     traffic: 'Who sent how much',
-    lead: (most: number) => `The last ${most} captures can be saved with their packets.`,
+    lead: (maxCount: number) => `The last ${maxCount} captures can be saved with their packets.`,
   },
 
   snapshot: {

@@ -12,45 +12,51 @@
   import Steps from './steps.svelte';
   import { showDoneToast } from './done-toast.ts';
 
+  /**
+   * The card beside the canvas for a run that keeps the lab on the screen: the steps of an action, a data load or a
+   * restore, or the panel of a proof or an experiment.
+   */
   interface Props {
     runId: string;
     lab: LabState;
     onShell: (node: string) => void;
-    /** A walkthrough is open, which tells the learner what an action has done. */
+    /** Whether a walkthrough is open. It then tells the learner what an action has done, so the card can close. */
     isInWalkthrough: boolean;
   }
   let { runId, lab, onShell, isInWalkthrough }: Props = $props();
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
-  let ended = $state.raw<WireError | null>(null);
+  let subscriptionError = $state.raw<WireError | null>(null);
 
   const close = () => shell.leave(lab.name);
 
   $effect(() => {
-    ended = null;
+    subscriptionError = null;
     return shell.client.subscribe(
       'run',
       { runId },
       (value) => {
         run = value;
-        // A proof or an experiment stays until it is closed, however it has ended.
+        // The card of a proof or an experiment stays until the user closes it, however it ended.
         if (value.proof !== undefined || value.experiment !== undefined) return;
-        // After the user chose to keep the lab as is, there is nothing left to decide. A load ends that way by itself,
-        // with an error to read.
+        // `kept` means that the user chose to keep the lab as it is, so there is nothing left to show. A data load ends
+        // that way by itself, with an error that must be read.
         if (value.state === 'kept' && value.kind !== 'load-data') close();
-        // The lab itself shows the result of a restore. The output of an action stays, so that the user can read it.
-        const isRead =
+        // Close a finished run unless there is output to read. The lab itself shows the result of a restore, whereas an
+        // action's output stays.
+        const staysOpen =
           value.kind !== 'restore-snapshot' && (!untrack(() => isInWalkthrough) || resultOf(value) !== null);
-        if (value.state !== 'done' || isRead) return;
+        if (value.state !== 'done' || staysOpen) return;
         close();
         showDoneToast(shell, value);
       },
-      (error) => (ended = error),
+      (error) => (subscriptionError = error),
     );
   });
-  // A restarted backend does not know the run. Its commands are still in the command history.
+  // Close the card if the subscription fails, as it does when a restarted backend does not know the run. Its commands
+  // are still in the command history.
   $effect(() => {
-    if (ended !== null) close();
+    if (subscriptionError !== null) close();
   });
 </script>
 

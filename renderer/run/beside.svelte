@@ -6,9 +6,13 @@
   import { setWriting, WritingState } from '../lab/writing/writing-state.svelte.ts';
   import { getShell } from '../lib/shell.svelte.ts';
 
+  /**
+   * The layout of the run page while its lab exists: the strip with the headline, and the run's steps beside a live
+   * canvas. It creates its own state for the lab.
+   */
   interface Props {
     lab: string;
-    /** Progress of a deploy, e.g. `Step 3 of 11`. */
+    /** The progress of a deploy, e.g. `Step 3 of 11`. */
     step: string | undefined;
     onShell: (node: string) => void;
     /** The steps, to the left of the canvas. */

@@ -11,38 +11,51 @@
   import { markOf } from './run-text.ts';
   import Unbroken from '../parts/unbroken.svelte';
 
+  /**
+   * One command of a run's step, with its exit code and duration. It expands to show the output, and can reveal masked
+   * secrets.
+   */
   interface Props {
     runId: string;
     step: string;
-    /** Index of the command in its step. */
+    /** The index of the command within its step. */
     index: number;
     command: CommandView;
-    /** Set if the commands of the step run on several nodes. */
+    /** Shows where the command ran, for steps whose commands run on several nodes. */
     showNode: boolean;
-    /** Set if the output is the result that the user wants. */
+    /** Expands the command by default, for when its output is the result that the user wants. */
     showOutput: boolean;
-    /** Set for the only command of its step: it is always open, and has no mark and time of its own. */
+    /** Marks the only command of its step. It is expanded by default, and has no status mark or duration of its own. */
     alone: boolean;
   }
   let { runId, step, index, command, showNode, showOutput, alone }: Props = $props();
   const shell = getShell();
-  /** The command with its secrets. It is only stored here, while it is shown. */
+  /** The command and its output with secrets unmasked. They are held only here, and only while they are shown. */
   let revealed = $state.raw<{ readonly line: string; readonly output: string } | null>(null);
-  /** What the user chose. Until then, running and failed commands are open. */
-  let chosen = $state<boolean | null>(null);
-  /** It failed, and its step still succeeded: the step shows that the command is refused. */
+  /**
+   * Whether the user expanded or collapsed the command. While this is null, running and failed commands are expanded.
+   */
+  let userExpanded = $state<boolean | null>(null);
+  /**
+   * Whether the command exited with an error that its step expects, because the step demonstrates that the command is
+   * refused.
+   */
   const isExpectedFailure = $derived(command.state === 'done' && command.exitCode !== null && command.exitCode !== 0);
   const open = $derived(
-    chosen ?? (alone || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed'),
+    userExpanded ??
+      (alone || showOutput || isExpectedFailure || command.state === 'running' || command.state === 'failed'),
   );
-  /** A long command that opened by itself is cut off, so that its output is visible. */
-  const clamped = $derived(open && chosen === null && command.line.length > 200);
+  /**
+   * Whether the command line is truncated. A long one that was expanded automatically is, so that its output stays
+   * visible.
+   */
+  const clamped = $derived(open && userExpanded === null && command.line.length > 200);
 
   async function toggleSecret(): Promise<void> {
     if (revealed !== null) revealed = null;
     else {
       revealed = (await shell.attempt(shell.client.call('run.reveal', { runId, step, command: index }))) ?? null;
-      chosen = true;
+      userExpanded = true;
     }
   }
   const line = $derived(revealed?.line ?? command.line);
@@ -51,13 +64,13 @@
     command.startedAt !== null && command.endedAt !== null ? took(command.endedAt - command.startedAt) : '',
   );
   /**
-   * Scrolls to the newest output, which also contains the error after a failure. Output of a successful command is
-   * shown from its start.
+   * An attachment that scrolls to the newest output, where the error is after a failure. The output of a successful
+   * command is shown from its start.
    */
-  const toEnd = (element: HTMLElement) => {
+  const scrollToEnd = (element: HTMLElement) => {
     element.scrollTop = output.length > 0 && command.state !== 'done' ? element.scrollHeight : 0;
   };
-  /** Lines of a table do not wrap. */
+  /** Whether the output looks like a table, whose lines must not wrap. */
   const isTable = $derived(/^([+|]|-{4})/m.test(output));
 </script>
 
@@ -70,7 +83,7 @@
       class:cut={!open}
       class:clamped
       aria-expanded={open && !clamped}
-      onclick={() => (chosen = clamped || !open)}
+      onclick={() => (userExpanded = clamped || !open)}
       title={open && !clamped ? undefined : line}
     >
       <code><Unbroken text={line} /></code>
@@ -103,7 +116,7 @@
       tabindex="0"
       role="group"
       aria-label={words.run.output(command.line)}
-      {@attach toEnd}>{output}</pre>
+      {@attach scrollToEnd}>{output}</pre>
   {/if}
 </div>
 
@@ -149,7 +162,7 @@
   code {
     line-height: 20px;
   }
-  /* The input of a command has lines of its own. */
+  /* Preserve line breaks, because a command's input can have several lines. */
   .text:not(.cut) code {
     white-space: pre-wrap;
   }
@@ -177,7 +190,7 @@
     font: 12px/20px var(--mono);
     text-align: right;
   }
-  /* The cause of a failure is often not in its last lines. */
+  /* Show more of a failed command's output, because the cause is often not in its last lines. */
   pre.long {
     max-height: 40vh;
   }

@@ -12,16 +12,20 @@
   import Button from '../parts/button.svelte';
   import StepRow from './step-row.svelte';
 
+  /**
+   * The frame of the card for a proof or an experiment. These runs choose their steps as they go, and their result
+   * matters more than the steps, so the steps are collapsed below the content.
+   */
   interface Props {
     run: RunView;
     lab: LabState;
-    /** What it is doing, or its result. */
+    /** What the run is doing, or its result. */
     title: string;
     /** A line below the title. */
     about: string;
     texts: { readonly close: string; readonly cancel: Omit<Question, 'keep'> };
     onClose: () => void;
-    /** Shown below the title while it runs. */
+    /** Content shown below the title while the run is in progress. */
     progress?: Snippet;
     children: Snippet;
   }
@@ -39,7 +43,6 @@
   }
 </script>
 
-<!-- A run that chooses its steps as it goes, and whose result matters more than they do: a proof or an experiment. -->
 <section class="panel" data-region="steps" aria-label={run.title} tabindex="-1">
   <header>
     <div class="row">
@@ -93,7 +96,7 @@
     align-items: start;
   }
   .step {
-    /* Two lines, so that what is below does not jump. */
+    /* Reserve two lines, so that the content below does not jump. */
     min-height: 32px;
     margin-top: 8px;
   }

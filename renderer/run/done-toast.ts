@@ -3,7 +3,7 @@ import { took } from '../lib/format.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 
-/** Shows a toast for a run that is done, with a link to its steps, because they disappear from the screen. */
+/** Shows a toast for a run that has succeeded. It links to the run's steps, because they disappear from the screen. */
 export function showDoneToast(shell: Shell, { id, title, startedAt, endedAt }: RunView): void {
   shell.toasts.show({
     mark: 'ok',

@@ -7,10 +7,14 @@
   import Mark from '../parts/mark.svelte';
   import { joiningNode, joinStages, type JoinStage } from './join-stages.ts';
 
+  /**
+   * The row of stages under a step in which a node joins the cluster (token, trust, member, databases, role), each with
+   * the time at which it was observed.
+   */
   interface Props {
     run: RunView;
     step: StepView;
-    /** The observed lab. */
+    /** The state of the lab, whose view and events show the join's progress. */
     lab: LabState;
   }
   let { run, step, lab }: Props = $props();
@@ -18,12 +22,12 @@
   const node = $derived(joiningNode(step) ?? '');
   const stages = $derived(joinStages(run, step, lab.view, lab.events));
   const marks = { done: 'ok', now: 'run', todo: 'todo' } as const;
-  /** Time since the join began. */
-  function timeOf({ at }: JoinStage): string {
+  /** Formats the time from the start of the step until a stage was reached. */
+  function formatStageTime({ at }: JoinStage): string {
     if (at === null || step.startedAt === null) return '';
     return at <= step.startedAt ? words.run.join.earlier : took(at - step.startedAt);
   }
-  function describe({ state, when, at }: JoinStage): string {
+  function describeStage({ state, when, at }: JoinStage): string {
     if (state === 'none') return words.run.join.noCopy(node);
     return state === 'done' ? words.run.join.done(when, at === null ? '' : clockTime(at)) : words.run.join.notYet(when);
   }
@@ -32,11 +36,11 @@
 {#if stages.length > 0}
   <ol class="join" aria-label={words.run.join.title(node)}>
     {#each stages as stage (stage.id)}
-      <li class={stage.state} title={describe(stage)}>
-        {#if stage.state === 'none'}<Glyph kind="none" size={14} name={describe(stage)} />
-        {:else}<Mark kind={marks[stage.state]} size={14} name={describe(stage)} />{/if}
+      <li class={stage.state} title={describeStage(stage)}>
+        {#if stage.state === 'none'}<Glyph kind="none" size={14} name={describeStage(stage)} />
+        {:else}<Mark kind={marks[stage.state]} size={14} name={describeStage(stage)} />{/if}
         <span class="name">{stage.title}</span>
-        <span class="time">{timeOf(stage)}</span>
+        <span class="time">{formatStageTime(stage)}</span>
       </li>
     {/each}
   </ol>

@@ -9,40 +9,46 @@ import { words } from '../lib/words.ts';
 import { noRole } from '../../shared/model/members.ts';
 
 /**
- * One stage of a join. `done`: it was observed. `now`: the first stage that was not, while the step is running. `none`:
- * the node joined, but has no copy of this database.
+ * One stage of a node's join, as shown under the run's step. `done`: it was observed. `now`: the first stage not yet
+ * observed, while the step is running. `none`: the node joined, but has no replica of this database.
  */
 export interface JoinStage {
   readonly id: string;
   readonly title: string;
   readonly state: 'done' | 'now' | 'todo' | 'none';
-  /** When it was observed, by the clock of the backend. Null if it is already true when the page starts to look. */
+  /**
+   * When the stage was observed, by the backend's clock. Null if it is not done, or was already done when the page
+   * began to observe the lab.
+   */
   readonly at: Millis | null;
-  /** What has to be observed for it, as a sentence. */
+  /** A sentence that says what has to be observed for the stage to be done. */
   readonly when: string;
 }
 
-interface Stage {
+interface StageDefinition {
   readonly id: string;
   readonly title: string;
   readonly when: string;
-  /** Finds the event that reports it, among those since the join began. */
+  /** Recognises the event that reports the stage, among those since the join began. */
   readonly event?: (event: LabEvent) => boolean;
-  /** Whether the current view shows it, in case there is no event because nobody observed the lab at that time. */
+  /**
+   * Whether the current view shows the stage as done. This covers a missing event, because nobody was observing the lab
+   * at the time.
+   */
   readonly isSo: boolean;
   readonly at?: Millis | null;
   readonly none?: boolean;
 }
 
-/** The node that joins in this step. Null for all other steps. */
+/** Returns the node that joins in this step, or null for any other step. */
 export function joiningNode(step: StepView): string | null {
   return /^join:(.+)$/.exec(step.id)?.[1] ?? null;
 }
 
 /**
- * The stages of a join: token, trust, member, one for each further database, role. The token is done when its command
- * has ended. All other stages are done when an event or the current view of the lab shows it. Empty if no node joins in
- * this step, or the step has not begun.
+ * Lists the stages of a join with their state: token, trust, member, one for each further database, and role. The token
+ * stage is done when its command has finished. The others are done when an event or the current view of the lab shows
+ * it. Empty if no node joins in this step, or the step has not begun.
  */
 export function joinStages(
   run: RunView,
@@ -53,58 +59,65 @@ export function joinStages(
   const node = joiningNode(step);
   if (node === null || view === null || step.startedAt === null) return [];
   const tokenStep = run.steps.find(({ id }) => id === `add:${node}`);
-  // A product with members stores them in its first database. Other products only have databases to join.
-  const own = tokenStep !== undefined || view.members.length > 0 ? view.databases[0] : undefined;
+  // A product with a member list stores it in its first database. Other products only have databases to join.
+  const membershipDatabase = tokenStep !== undefined || view.members.length > 0 ? view.databases[0] : undefined;
   const stages = [
     ...(tokenStep === undefined ? [] : [tokenStage(tokenStep, node)]),
-    ...(own === undefined ? [] : admission(node, view)),
-    ...copies(step, node, view, own),
-    ...(own === undefined ? [] : [finalRole(node, view, own)]),
+    ...(membershipDatabase === undefined ? [] : admissionStages(node, view)),
+    ...replicaStages(step, node, view, membershipDatabase),
+    ...(membershipDatabase === undefined ? [] : [finalRoleStage(node, view, membershipDatabase)]),
   ];
   const { startedAt } = step;
   const newEvents = events.filter(({ timestamp }) => Date.parse(timestamp) >= startedAt);
-  const read = stages.map((stage) => {
+  const evaluated = stages.map((stage) => {
     const event = stage.event === undefined ? undefined : newEvents.find(stage.event);
     const at = event === undefined ? (stage.at ?? null) : Date.parse(event.timestamp);
     return { stage, at, done: event !== undefined || stage.isSo };
   });
-  const next = step.state === 'running' ? read.find(({ done }) => !done) : undefined;
-  return read.map((one): JoinStage => {
+  const next = step.state === 'running' ? evaluated.find(({ done }) => !done) : undefined;
+  return evaluated.map((one): JoinStage => {
     const { id, title, when, none } = one.stage;
     const state = one.done ? 'done' : none === true ? 'none' : one === next ? 'now' : 'todo';
     return { id, title, when, state, at: one.done ? one.at : null };
   });
 }
 
-function tokenStage(step: StepView, node: string): Stage {
+function tokenStage(step: StepView, node: string): StageDefinition {
   return { id: 'token', ...words.run.join.token(node), isSo: step.state === 'done', at: step.endedAt };
 }
 
-/** What the product reports when it has accepted a node. */
-function admission(node: string, view: LabView): readonly Stage[] {
+/** Builds the two stages in which the product accepts a node: it appears in the member list, and then it is online. */
+function admissionStages(node: string, view: LabView): readonly StageDefinition[] {
   const member = view.members.find(({ name }) => name === node);
-  const own = ({ type, actor_id: name }: LabEvent) => type === 'member' && name === node;
-  const { trust, member: listed } = words.run.join;
+  const isMemberEvent = ({ type, actor_id: name }: LabEvent) => type === 'member' && name === node;
+  const { trust, member: memberTexts } = words.run.join;
   return [
     {
       id: 'trust',
       ...trust(node),
-      event: (event) => own(event) && event.action === 'added',
+      event: (event) => isMemberEvent(event) && event.action === 'added',
       isSo: member !== undefined,
     },
     {
       id: 'member',
-      ...listed(node),
-      event: (event) => own(event) && event.action === 'status' && isOnline(event.attributes['is']),
+      ...memberTexts(node),
+      event: (event) => isMemberEvent(event) && event.action === 'status' && isOnline(event.attributes['is']),
       isSo: isOnline(member?.status),
     },
   ];
 }
 
-/** The node's copies of all databases except the product's own, which the role is about. */
-function copies(step: StepView, node: string, view: LabView, own: DatabaseView | undefined): readonly Stage[] {
+/**
+ * Builds a stage for the node's replica of each database, except the membership database, which the role stage covers.
+ */
+function replicaStages(
+  step: StepView,
+  node: string,
+  view: LabView,
+  membershipDatabase: DatabaseView | undefined,
+): readonly StageDefinition[] {
   return view.databases
-    .filter(({ id }) => id !== own?.id)
+    .filter(({ id }) => id !== membershipDatabase?.id)
     .map((database) => ({
       id: database.id,
       title: database.short,
@@ -117,8 +130,8 @@ function copies(step: StepView, node: string, view: LabView, own: DatabaseView |
 }
 
 /**
- * The role of a member by its copy of the product's own database, for products that print other words in their list of
- * members.
+ * A member's role by the kind of its replica of the membership database, for products whose member list uses other
+ * terms.
  */
 const roles: Partial<Record<ReplicaKind, string>> = {
   leader: 'voter',
@@ -127,25 +140,34 @@ const roles: Partial<Record<ReplicaKind, string>> = {
   spare: 'spare',
 };
 
-function roleOn(node: string, view: LabView, own: DatabaseView): string {
-  const listed = view.members.find(({ name }) => name === node)?.role ?? noRole;
-  if ([noRole, ...Object.values(roles)].includes(listed)) return listed;
-  const replica = own.replicas.find((one) => one.node === node);
+function getMemberRole(node: string, view: LabView, membershipDatabase: DatabaseView): string {
+  const listedRole = view.members.find(({ name }) => name === node)?.role ?? noRole;
+  if ([noRole, ...Object.values(roles)].includes(listedRole)) return listedRole;
+  const replica = membershipDatabase.replicas.find((one) => one.node === node);
   return roles[replica?.kind ?? 'none'] ?? noRole;
 }
 
-/** The first three members get a vote. For all others, the role is only known once the product reports it. */
-function finalRole(node: string, view: LabView, own: DatabaseView): Stage {
-  const role = roleOn(node, view, own);
-  const others = view.members.filter(({ name }) => name !== node && roleOn(name, view, own) === 'voter').length;
-  const votes = view.nodes.length >= 3 && others < 3;
-  const wanted = votes ? 'voter' : role;
+/**
+ * Builds the last stage, in which the node has its final role. The first three members get a vote. For any other, the
+ * role is only known once the product reports it.
+ */
+function finalRoleStage(node: string, view: LabView, membershipDatabase: DatabaseView): StageDefinition {
+  const role = getMemberRole(node, view, membershipDatabase);
+  const otherVoterCount = view.members.filter(
+    ({ name }) => name !== node && getMemberRole(name, view, membershipDatabase) === 'voter',
+  ).length;
+  const getsVote = view.nodes.length >= 3 && otherVoterCount < 3;
+  const expectedRole = getsVote ? 'voter' : role;
   return {
     id: 'role',
-    title: wanted === noRole ? words.run.join.role : wanted,
-    when: words.run.join.roleWhen(node, wanted),
+    title: expectedRole === noRole ? words.run.join.role : expectedRole,
+    when: words.run.join.roleWhen(node, expectedRole),
     event: ({ type, action, actor_id: name, attributes }) =>
-      type === 'member' && action === 'role' && name === node && wanted !== noRole && attributes['is'] === wanted,
-    isSo: role !== noRole && role === wanted,
+      type === 'member' &&
+      action === 'role' &&
+      name === node &&
+      expectedRole !== noRole &&
+      attributes['is'] === expectedRole,
+    isSo: role !== noRole && role === expectedRole,
   };
 }

@@ -10,57 +10,65 @@
   import RunPage from './run-page.svelte';
   import { showDoneToast } from './done-toast.ts';
 
+  /**
+   * The page for a lab's route. It shows the run page while a run such as a deploy takes over the screen, and otherwise
+   * the lab screen, with smaller runs beside the canvas.
+   */
   interface Props {
     lab: string;
     onScript: (lab: string) => void;
-    /** Shows the files that the lab was deployed with. @param file the one to show first */
+    /** Opens the dialog with the files that the lab was deployed with. @param file the one to show first */
     onDocuments: (lab: string, recipe: RecipeCard, file?: string) => void;
   }
   let { lab, onScript, onDocuments }: Props = $props();
   const shell = getShell();
 
-  /** Id of a run whose steps the user has left for a terminal in the lab. */
-  let setAside = $state<string | null>(null);
-  let shown = $state.raw<RunView | null>(null);
-  // Plain values, so that a new list with the same run changes nothing.
+  /** The id of a run whose page the user has left to use a terminal in the lab, or null. */
+  let setAsideRunId = $state<string | null>(null);
+  let latestRun = $state.raw<RunView | null>(null);
+  // Derive primitive values, so that a new list with the same run triggers nothing.
   const runId = $derived(shell.runOf(lab)?.id ?? null);
   const kind = $derived(shell.runOf(lab)?.kind ?? null);
   const isBeside = $derived(kind === 'action' || kind === 'load-data' || kind === 'prove' || kind === 'experiment');
-  /** Runs that keep the lab on the screen. The steps of an action and of a restore are shown beside it. */
+  /**
+   * Whether the run keeps the lab on the screen. The steps of an action or a restore are then shown beside the canvas.
+   */
   const staysOnLab = $derived(isBeside || kind === 'drill' || isAboutSnapshot(kind));
   const hasFailed = $derived(shell.stores.runs?.some((run) => run.id === runId && run.state === 'failed') === true);
   const hasSteps = $derived(isBeside || kind === 'restore-snapshot' || (kind === 'take-snapshot' && hasFailed));
   const shownRun = $derived(hasSteps ? runId : null);
-  const isSetAside = $derived(runId !== null && setAside === runId);
+  const isSetAside = $derived(runId !== null && setAsideRunId === runId);
   const drill = $derived(kind === 'drill' ? runId : null);
 
-  // A run is no longer listed once it has ended, but its end still has to be shown. For a snapshot, a toast does that.
+  // Follow the run, because it leaves the list of runs when it ends, and its end must still be shown. For a snapshot, a
+  // toast does that.
   $effect(() => {
     if (runId !== null && kind !== 'take-snapshot') shell.follow(lab, runId, kind);
   });
 
-  // Without its page, nothing else would notice the end of the run.
+  // While the run's page is not shown, subscribe here, because nothing else would notice the end of the run.
   $effect(() => {
-    if (setAside !== null) return shell.client.subscribe('run', { runId: setAside }, onRun, () => (setAside = null));
+    if (setAsideRunId !== null)
+      return shell.client.subscribe('run', { runId: setAsideRunId }, onRun, () => (setAsideRunId = null));
   });
 
-  function isAboutSnapshot(of: RunKind | null): boolean {
-    return of === 'take-snapshot' || of === 'restore-snapshot';
+  function isAboutSnapshot(runKind: RunKind | null): boolean {
+    return runKind === 'take-snapshot' || runKind === 'restore-snapshot';
   }
 
   function onRun(run: RunView): void {
-    shown = run;
-    if (run.state === 'undone' || run.state === 'cancelled') setAside = null;
+    latestRun = run;
+    if (run.state === 'undone' || run.state === 'cancelled') setAsideRunId = null;
     if (run.state !== 'done' && run.state !== 'kept') return;
     if (run.state === 'done' && run.kind === 'deploy')
       rememberDeploy(localStorage, lab, shell.stores.labs?.every(({ name }) => name === lab) === true);
     shell.leave(lab);
-    setAside = null;
+    setAsideRunId = null;
     if (run.state === 'done') showDoneToast(shell, run);
   }
 
   function onShell(_lab: string, node: string): void {
-    setAside = runId;
+    setAsideRunId = runId;
     shell.actions.want(`shell:${node}`);
   }
 </script>
@@ -69,12 +77,14 @@
   <RunPage {runId} {onRun} {onScript} {onShell} />
 {:else}
   <div class="page">
-    {#if isSetAside && shown !== null}
-      {@const waits = shown.state === 'failed'}
-      <div class="set-aside" class:waits>
-        <Mark kind={waits ? 'danger' : 'run'} />
-        <span class="grow">{waits ? words.run.needsDecision(shown.title) : words.run.stillRuns(shown.title)}</span>
-        <Button small onclick={() => (setAside = null)}>{words.run.showSteps}</Button>
+    {#if isSetAside && latestRun !== null}
+      {@const needsDecision = latestRun.state === 'failed'}
+      <div class="set-aside" class:waits={needsDecision}>
+        <Mark kind={needsDecision ? 'danger' : 'run'} />
+        <span class="grow">
+          {needsDecision ? words.run.needsDecision(latestRun.title) : words.run.stillRuns(latestRun.title)}
+        </span>
+        <Button small onclick={() => (setAsideRunId = null)}>{words.run.showSteps}</Button>
       </div>
     {/if}
     <Lab {lab} client={shell.client} {onScript} {onDocuments} {shownRun} {drill} />

@@ -1,17 +1,20 @@
-/** Remembers how long runs took on this machine, in milliseconds, by kind, recipe and number of nodes. */
+/**
+ * Stores in the browser how long the last run of each kind, recipe and node count took, in milliseconds, so that the
+ * next one can show an estimate.
+ */
 export class LastTime {
   constructor(private readonly storage: Pick<Storage, 'getItem' | 'setItem'>) {}
 
   get(kind: string, recipe: string, nodes: number): number | null {
-    const stored = Number(this.storage.getItem(keyOf(kind, recipe, nodes)));
+    const stored = Number(this.storage.getItem(getStorageKey(kind, recipe, nodes)));
     return Number.isFinite(stored) && stored > 0 ? stored : null;
   }
 
   keep(kind: string, recipe: string, nodes: number, ms: number): void {
-    this.storage.setItem(keyOf(kind, recipe, nodes), String(Math.round(ms)));
+    this.storage.setItem(getStorageKey(kind, recipe, nodes), String(Math.round(ms)));
   }
 }
 
-function keyOf(kind: string, recipe: string, nodes: number): string {
+function getStorageKey(kind: string, recipe: string, nodes: number): string {
   return `quorate.took.${kind}.${recipe}.${nodes}`;
 }

@@ -11,6 +11,10 @@
   import type { LabState } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
+  /**
+   * The card beside the canvas that shows a proof, which tests the headline by breaking each node in turn. It has a
+   * progress bar, a table of results, and what changed in the lab afterwards.
+   */
   interface Props {
     run: RunView;
     proof: ProofView;

@@ -1,58 +1,61 @@
-/** The label of an event on the time axis. */
+/** The label of an event on the flight recorder's time axis. `danger` marks bad news. */
 export interface Mark {
   readonly at: number;
   readonly words: string;
   readonly danger: boolean;
-  /** That of its fault in the incident card, while that lasts. */
+  /** The number of the event's fault in the incident card, while that fault lasts. */
   readonly number?: number;
 }
 
-const minute = 60_000;
-const steps = [
+const minuteMs = 60_000;
+const tickStepsMs = [
   1000,
   2000,
   5000,
   10_000,
   15_000,
   30_000,
-  minute,
-  2 * minute,
-  5 * minute,
-  10 * minute,
-  30 * minute,
-  60 * minute,
+  minuteMs,
+  2 * minuteMs,
+  5 * minuteMs,
+  10 * minuteMs,
+  30 * minuteMs,
+  60 * minuteMs,
 ];
 
-/** Round times for the axis, at most `most`, in milliseconds since 1970. */
-export function axisTimes(from: number, to: number, most: number): readonly number[] {
-  const step = steps.find((candidate) => (to - from) / candidate <= most) ?? 6 * 60 * minute;
+/** Lists round times between `from` and `to` for the axis, about `maxCount` at most, in milliseconds since 1970. */
+export function axisTimes(from: number, to: number, maxCount: number): readonly number[] {
+  const step = tickStepsMs.find((candidate) => (to - from) / candidate <= maxCount) ?? 6 * 60 * minuteMs;
   const first = Math.ceil(from / step) * step;
   const times: number[] = [];
   for (let at = first; at <= to; at += step) times.push(at);
   return times;
 }
 
-/** Labels of these times: `15:00:30`, or `15:00` if all are whole minutes. @param clock formats a time as `15:00:30` */
+/**
+ * Formats the axis times as `15:00:30`, or as `15:00` if all are whole minutes.
+ * @param clock formats a time as `15:00:30`
+ */
 export function axisWords(times: readonly number[], clock: (at: number) => string): readonly string[] {
-  const whole = times.every((at) => at % minute === 0);
-  return times.map((at) => (whole ? clock(at).slice(0, 5) : clock(at)));
+  const areWholeMinutes = times.every((at) => at % minuteMs === 0);
+  return times.map((at) => (areWholeMinutes ? clock(at).slice(0, 5) : clock(at)));
 }
 
-/** Half the width of a label in CSS pixels, estimated for wide fonts. */
+/** Estimates half the width of a label in CSS pixels, allowing for wide fonts. */
 export const halfOf = (mark: Pick<Mark, 'words' | 'number'>): number =>
   mark.words.length * 3.3 + (mark.number === undefined ? 6 : 16);
 
 /**
- * The middle of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would leave the
- * axis.
+ * Returns the centre of a label on an axis of this width, in CSS pixels. It is at the event, unless the label would
+ * then extend beyond the axis.
  */
 export function middleOf(mark: Mark, position: (at: number) => number, width: number): number {
   return Math.min(width - halfOf(mark), Math.max(halfOf(mark), position(mark.at) * width));
 }
 
 /**
- * The labels that fit on the axis without overlapping. Bad news comes first, then later events. `position` returns a
- * fraction from 0 to 1.
+ * Selects the labels that fit on the axis without overlapping. Bad news has priority, then later events. `position`
+ * maps a time to a fraction from 0 to 1.
  */
 export function fittingMarks<T extends Mark>(
   marks: readonly T[],
@@ -67,7 +70,7 @@ export function fittingMarks<T extends Mark>(
     taken.push([x - half, x + half]);
     return true;
   };
-  const order = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
-  const kept = new Set(order.filter(fits));
-  return marks.filter((mark) => kept.has(mark));
+  const byPriority = [...marks].reverse().sort((a, b) => Number(b.danger) - Number(a.danger));
+  const selected = new Set(byPriority.filter(fits));
+  return marks.filter((mark) => selected.has(mark));
 }

@@ -3,27 +3,28 @@
   import { labWords } from '../words.ts';
   import type { RecordWindow } from './window.svelte.ts';
 
+  /** The flight recorder's lanes for a drill: a tick for each write of its canary, and for each ping. */
   interface Props {
     view: RecordWindow;
     drill: DrillView;
   }
   let { view, drill }: Props = $props();
 
-  /** Its writes, then its pings. */
+  /** The lane of the writes, then that of the pings if the drill sends any. */
   const lanes = $derived.by(() => {
     const { at, writes, canary, path } = drill;
-    const shown = (all: readonly Tick[]) =>
-      all.flatMap(({ ms, ok }) => {
+    const listVisible = (ticks: readonly Tick[]) =>
+      ticks.flatMap(({ ms, ok }) => {
         if (at === null || ok === null || at + ms < view.from || at + ms > view.to) return [];
         return [{ at: at + ms, ok }];
       });
-    const written = {
+    const writeLane = {
       title: labWords.drill.ticksLabel(writes.acknowledged, writes.failed),
-      ticks: shown(canary.ticks),
+      ticks: listVisible(canary.ticks),
     };
-    if (path === null) return [written];
+    if (path === null) return [writeLane];
     const { from, to, answered, sent } = path;
-    return [written, { title: labWords.drill.pings(from, to, answered, sent), ticks: shown(path.ticks) }];
+    return [writeLane, { title: labWords.drill.pings(from, to, answered, sent), ticks: listVisible(path.ticks) }];
   });
 </script>
 

@@ -6,37 +6,43 @@ import { snapshotRuns } from './snapshot-runs.ts';
 
 const words = labWords.recorder;
 
-/** Milliseconds after a snapshot in which its servers respond again. The headline waits just as long. */
-const resuming = 15_000;
+/** How long the servers may take to respond again after a snapshot. The headline waits equally long. */
+const snapshotResumeMs = 15_000;
 
 /**
- * A time during which a database had the same leader, or an address the same node. `gap`: it had none, or several.
- * `held`: only because of a snapshot. `fault`: the same links were bad.
+ * A period in a lane of the flight recorder. `lead`: a database had the same leader, or an address stayed on the same
+ * node. `gap`: it had none, or several. `held`: a gap caused only by a snapshot. `fault`: the same links were faulty.
  */
 export interface Bar {
   readonly kind: 'lead' | 'gap' | 'held' | 'fault';
-  /** Milliseconds since 1970 by the backend's clock. */
+  /** The start, in milliseconds since 1970 by the backend's clock. */
   readonly from: number;
-  /** Null while it lasts. */
+  /** The end, or null while the period continues. */
   readonly to: number | null;
-  /** `node-1 · term 3`, `no leader`. */
+  /** The text on the bar, e.g. `node-1 · term 3` or `no leader`. */
   readonly label: string;
 }
 
-/** What a lane is about: a database, an address or gateway that moves between nodes, or the links. */
+/**
+ * What a lane of the flight recorder tracks: a database, an address or gateway that moves between nodes, or the links.
+ */
 export interface Subject {
   /** The `actor_id` of its events. */
   readonly id: string;
   readonly title: string;
-  /** What a database without votes says while no copy takes writes, e.g. `no primary`. */
+  /** For a database with a primary and standbys, the label while no replica accepts writes, e.g. `no primary`. */
   readonly none?: string;
 }
 
+/** A lane of the flight recorder with its bars, oldest first. */
 export interface Lane extends Subject {
   readonly bars: readonly Bar[];
 }
 
-/** The databases of a lab, then its moving addresses and its gateways, and its links once one was bad. */
+/**
+ * Lists what gets a lane: the lab's databases, its virtual IP addresses, its gateways and, once a link has been faulty,
+ * its links.
+ */
 export function subjectsOf(
   view: Pick<LabView, 'databases' | 'entities' | 'logical'>,
   events: readonly LabEvent[],
@@ -46,44 +52,48 @@ export function subjectsOf(
   return [
     ...databases.map(({ id, title, traits }) => ({ id, title, none: copyWords({ traits }).none })),
     ...addresses.map(({ kind, name }) => ({ id: `${kind} ${name}`, title: name })),
-    ...gatewaysOf(logical, events),
+    ...listGatewaySubjects(logical, events),
     ...(hasLinkLane(events) ? [{ id: 'links', title: labWords.links.lane }] : []),
   ];
 }
 
-/** Whether a link has been bad. */
+/** Whether any link has had a fault, so that the links get a lane. */
 export const hasLinkLane = (events: readonly LabEvent[]): boolean => events.some(({ type }) => type === 'link');
 
-/** More lanes would take the room of the canvas. */
+/** The most gateways that get a lane. More lanes would take space from the canvas. */
 export const mostGateways = 3;
 
-/** If there are too many, those that have moved last. */
-function gatewaysOf(
+/** Lists the gateways that get a lane. If there are too many, those that moved most recently are chosen. */
+function listGatewaySubjects(
   { gateways = [], ports, routers }: LabView['logical'],
   events: readonly LabEvent[],
 ): readonly Subject[] {
   if (gateways.length === 0) return [];
-  // The gateways of a cloud all lead to the same network, so their routers tell them apart.
+  // The gateways of a cloud all lead to the same network, so name them after their routers.
   const aliases = new Map(routers.map(({ name, alias }) => [name, alias]));
   const owners = new Map(ports.map(({ name, parent }) => [name, aliases.get(parent)]));
-  const all = gateways.map(({ port }) => ({ id: `gateway ${port}`, title: words.gateway(owners.get(port) ?? port) }));
+  const subjects = gateways.map(({ port }) => ({
+    id: `gateway ${port}`,
+    title: words.gateway(owners.get(port) ?? port),
+  }));
   const moves = events.filter(({ action, attributes }) => action === 'on' && attributes['was'] !== '');
-  const movedAt = ({ id }: Subject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
-  const chosen = all.toSorted((a, b) => movedAt(b) - movedAt(a)).slice(0, mostGateways);
-  return all.filter((one) => chosen.includes(one));
+  const getLastMoveIndex = ({ id }: Subject) => moves.findLastIndex(({ actor_id }) => actor_id === id);
+  const chosen = subjects.toSorted((a, b) => getLastMoveIndex(b) - getLastMoveIndex(a)).slice(0, mostGateways);
+  return subjects.filter((one) => chosen.includes(one));
 }
 
 /**
- * A lane is empty until the first event of its subject. Every bar ends when the recorder stops or starts, because
- * nothing is observed in between.
- * @param isSaving the servers have not responded again since a snapshot paused them
+ * Builds the bars of each lane from the events. A lane is empty until the first event of its subject. Every bar ends
+ * when the recorder stops or starts, because nothing is observed in between.
+ * @param isSaving whether the servers have yet to respond again after a snapshot paused them
  */
 export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[], isSaving = false): readonly Lane[] {
   const snapshots = snapshotRuns(events);
-  const isHeld = (bar: Bar) =>
+  const isSnapshotGap = (bar: Bar) =>
     bar.kind === 'gap' &&
     snapshots.some(
-      ({ from, to }) => bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + resuming,
+      ({ from, to }) =>
+        bar.from >= from && bar.from <= to && (bar.to ?? (isSaving ? to : Infinity)) <= to + snapshotResumeMs,
     );
   return subjects.map(({ id, title, none }) => {
     const bars: Bar[] = [];
@@ -99,7 +109,7 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
       const last = bars.at(-1);
       if (event.action === 'leader' || event.action === 'active') leader = event.attributes['node'] ?? '';
       const isReelected = event.action === 'term' && last?.to === null && last.kind === 'lead' && leader !== '';
-      const next = barOf(
+      const next = findStartedBar(
         isReelected ? { ...event, action: 'leader', attributes: { ...event.attributes, node: leader } } : event,
         none,
       );
@@ -107,17 +117,24 @@ export function lanesOf(events: readonly LabEvent[], subjects: readonly Subject[
       close(next.from);
       bars.push(next);
     }
-    return { id, title, bars: bars.map((bar) => (isHeld(bar) ? { ...bar, kind: 'held', label: words.held } : bar)) };
+    return {
+      id,
+      title,
+      bars: bars.map((bar) => (isSnapshotGap(bar) ? { ...bar, kind: 'held', label: words.held } : bar)),
+    };
   });
 }
 
-/** Null for events that do not change who leads, where an address is, or which links are bad. */
-function barOf(event: LabEvent, none: string | undefined): Bar | null {
+/**
+ * Returns the bar that an event starts. Null for events that do not change who leads, where an address is, or which
+ * links are faulty.
+ */
+function findStartedBar(event: LabEvent, none: string | undefined): Bar | null {
   const { type, action, attributes } = event;
   const bar = (kind: Bar['kind'], label: string): Bar => ({ kind, from: Date.parse(event.timestamp), to: null, label });
   if (type === 'link') return action === 'heal' ? null : bar('fault', event.actor_name);
   if (type === 'entity') {
-    // When it is added, `is` is its state.
+    // Only the action `on` has the nodes in `is`. When an entity is added, `is` holds its state.
     const nodes = action === 'on' ? attributes['is'] : action === 'removed' ? '' : attributes['on'];
     if (nodes === undefined) return null;
     return nodes === '' ? bar('gap', words.onNoNode) : bar(nodes.includes(',') ? 'gap' : 'lead', nodes);

@@ -14,8 +14,12 @@
   import { RecordWindow } from './window.svelte.ts';
   import { writeLanes } from './write-lanes.ts';
 
+  /**
+   * The flight recorder in the dock: a timeline of the lab's events, with lanes for leaders, link faults and writes.
+   * Moving its cursor shows the lab as it was at that time.
+   */
   interface Props {
-    /** The writes of its canary are shown below the databases. */
+    /** The drill that is shown, if any. Its canary's writes get a lane below the databases. */
     drill?: DrillView | null;
   }
   let { drill = null }: Props = $props();
@@ -28,30 +32,37 @@
   const lanes = $derived(
     lab.live === null ? [] : lanesOf(lab.events, subjectsOf(lab.live, lab.events), lab.live.saving !== undefined),
   );
-  const card = getIncident();
+  const incidentState = getIncident();
   const labels = $derived(marksOf(lab.events));
-  const marks = $derived(numbered(labels, card.incident?.faults ?? []));
-  const first = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
-  /** A drill is shown in seconds instead of minutes, so that single writes are visible. */
+  const marks = $derived(numbered(labels, incidentState.incident?.faults ?? []));
+  const firstEventAt = $derived(lab.events[0] === undefined ? null : Date.parse(lab.events[0].timestamp));
+  /**
+   * The time span to show. A drill is shown on a scale of seconds instead of minutes, so that single writes are
+   * visible.
+   */
   const range = $derived(
-    drill === null || drill.at === null ? { since: first, least: 60_000 } : { since: drill.at - 1000, least: 10_000 },
+    drill === null || drill.at === null
+      ? { since: firstEventAt, least: 60_000 }
+      : { since: drill.at - 1000, least: 10_000 },
   );
   /**
-   * The clock is read once for all parts. Otherwise a bar that is drawn between two ticks would not line up with the
-   * marks.
+   * The input of the time window. The clock is read once for all parts, because otherwise a bar that is drawn between
+   * two clock ticks would not line up with the marks.
    */
-  const shown = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
-  const view = new RecordWindow(() => shown);
+  const windowInput = $derived({ present: lab.present, cursor: lab.past.cursor, marks, ...range });
+  const view = new RecordWindow(() => windowInput);
   const writes = $derived.by(() => {
     const spans = writing.view?.spans ?? [];
     if (!writing.isOn && !spans.some(({ to }) => to >= view.from)) return [];
     return writeLanes(spans, lab.events, view);
   });
-  const under = $derived(lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150));
+  const cursorEvents = $derived(
+    lab.past.cursor === null ? [] : eventsAt(lab.events, lab.past.cursor, view.reach / 150),
+  );
   const isQuiet = $derived(writes.length === 0 && lab.events.every((event) => event.type === 'recorder'));
 
-  function step(way: -1 | 1): void {
-    const to = stepEvent(lab.events, lab.past.cursor, way);
+  function step(direction: -1 | 1): void {
+    const to = stepEvent(lab.events, lab.past.cursor, direction);
     if (to === null) lab.past.live();
     else lab.past.go(to, true);
   }
@@ -76,12 +87,12 @@
       {/if}
     {/if}
   </div>
-  <Tracks {view} {lanes} {writes} {drill} {marks} {under} {step} start={first}>
+  <Tracks {view} {lanes} {writes} {drill} {marks} under={cursorEvents} {step} start={firstEventAt}>
     {#if lab.live?.concealed}<p class="empty">{words.concealed}</p>
     {:else if isQuiet}
       <p class="empty">
         {words.noEvents}
-        {first === null ? words.notStarted : words.startedAt(first)}
+        {firstEventAt === null ? words.notStarted : words.startedAt(firstEventAt)}
       </p>
     {/if}
   </Tracks>
@@ -89,7 +100,7 @@
     <Button kind="quiet" small icon={ZoomIn} name={words.zoomIn} onclick={() => view.zoom(0.5)} />
     <Button kind="quiet" small icon={ZoomOut} name={words.zoomOut} onclick={() => view.zoom(2)} />
   </div>
-  {#if lab.past.cursor !== null}<Under at={lab.past.cursor} x={view.x(lab.past.cursor)} events={under} />{/if}
+  {#if lab.past.cursor !== null}<Under at={lab.past.cursor} x={view.x(lab.past.cursor)} events={cursorEvents} />{/if}
 </section>
 
 <style>
@@ -101,7 +112,7 @@
     grid-template-columns: var(--names) minmax(0, 1fr) auto;
     background: var(--surface);
     min-width: 0;
-    /* Room for a line of text while there is no database. */
+    /* Reserve the height of one line of text for when there are no lanes. */
     min-height: 56px;
   }
   .names {

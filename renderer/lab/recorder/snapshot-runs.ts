@@ -4,10 +4,13 @@ import { stepOfSnapshot } from '../../../shared/model/snapshot.ts';
 import { labWords } from '../words.ts';
 
 const words = labWords.recorder;
-const isOfSnapshot = ({ type, attributes }: LabEvent): boolean =>
+const isSnapshotRunEvent = ({ type, attributes }: LabEvent): boolean =>
   type === 'run' && ['take-snapshot', 'restore-snapshot'].includes(attributes['kind'] ?? '');
 
-/** `Snapshot before-upgrade`, `Restored to before-upgrade`. Null for other runs, and for one that failed. */
+/**
+ * Returns the flight recorder's label for a snapshot or restore, e.g. `Snapshot before-upgrade` or
+ * `Restored to before-upgrade`. Null for other runs, and for the end of one that did not succeed.
+ */
 export function snapshotWords({ action, attributes }: LabEvent): string | null {
   const name = attributes['snapshot'];
   if (name === undefined || (action === 'end' && attributes['state'] !== 'done')) return null;
@@ -18,9 +21,12 @@ export function snapshotWords({ action, attributes }: LabEvent): string | null {
   return (isEnd ? words.restored : words.restoring)(name);
 }
 
-/** When snapshots were taken or restored, in milliseconds since 1970. `to` is Infinity for a run that has not ended. */
+/**
+ * Lists the periods in which snapshots were taken or restored, in milliseconds since 1970. `to` is Infinity for a run
+ * that has not ended.
+ */
 export function snapshotRuns(events: readonly LabEvent[]): readonly { start: LabEvent; from: number; to: number }[] {
-  const runs = events.filter(isOfSnapshot);
+  const runs = events.filter(isSnapshotRunEvent);
   return runs
     .filter(({ action }) => action === 'start')
     .map((start) => {
@@ -31,16 +37,16 @@ export function snapshotRuns(events: readonly LabEvent[]): readonly { start: Lab
 }
 
 /**
- * The events that get no label because they belong to taking or restoring a snapshot: what happened to the nodes
- * meanwhile, and the start of a finished run.
- * @param lag milliseconds by which events of the engine may be late
+ * Collects the events that get no label because they are part of taking or restoring a snapshot: what happened to the
+ * nodes meanwhile, and the start of a finished run.
+ * @param lagMs how late the engine's events may be
  */
-export function partsOfSnapshotRuns(events: readonly LabEvent[], lag: number): ReadonlySet<LabEvent> {
+export function partsOfSnapshotRuns(events: readonly LabEvent[], lagMs: number): ReadonlySet<LabEvent> {
   const parts = new Set<LabEvent>();
   for (const { start, from, to } of snapshotRuns(events)) {
     if (to !== Infinity) parts.add(start);
     for (const event of events)
-      if (event.type !== 'run' && time(event) >= from && time(event) <= to + lag) parts.add(event);
+      if (event.type !== 'run' && time(event) >= from && time(event) <= to + lagMs) parts.add(event);
   }
   return parts;
 }

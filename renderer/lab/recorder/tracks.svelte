@@ -15,21 +15,25 @@
   import WriteLane from './write-lane.svelte';
   import type { WriteLane as Writes } from './write-lanes.ts';
 
+  /**
+   * The time axis and the lanes of the flight recorder. It acts as a slider: dragging or the arrow keys move the cursor
+   * through the lab's past, and the wheel zooms.
+   */
   interface Props {
     view: RecordWindow;
     lanes: readonly Lane[];
-    /** A lane for each side of Keep writing. */
+    /** The lanes of Keep writing, one for each side of a partition. */
     writes: readonly Writes[];
-    /** The writes and pings of a drill have their own lanes. */
+    /** The drill that is shown, whose writes and pings get their own lanes, or null. */
     drill: DrillView | null;
     marks: readonly Mark[];
     /** The events at the cursor. */
     under: readonly LabEvent[];
-    /** Time of the first event; null if there is none. */
+    /** The time of the first event, or null if there is none. */
     start: number | null;
-    /** Goes to the previous or next event. */
+    /** Moves the cursor to the previous or next event. */
     step: (way: -1 | 1) => void;
-    /** A text for an empty recording. */
+    /** The text shown over an empty recording. */
     children?: Snippet;
   }
   let { view, lanes, writes, drill, marks, under, start, step, children }: Props = $props();
@@ -37,8 +41,8 @@
   const lab = getLab();
   const words = labWords.recorder;
   const times = $derived(view.times);
-  const timeWords = $derived(axisWords(times, clockTime));
-  /** Without room for the label, only the tooltip has it. */
+  const timeLabels = $derived(axisWords(times, clockTime));
+  /** Whether a bar is wide enough for its label. Otherwise only its tooltip has it. */
   const hasRoom = (from: number, to: number): boolean => (view.x(to) - view.x(from)) * view.width > 44;
   const inView = (from: number, to = from): boolean => to >= view.from && from <= view.to;
   const cursor = $derived(lab.past.cursor);
@@ -90,7 +94,7 @@
   {onkeydown}
 >
   <div class="axis">
-    {#each times as at, index (at)}<span style="left:{view.percent(at)}">{timeWords[index]}</span>{/each}
+    {#each times as at, index (at)}<span style="left:{view.percent(at)}">{timeLabels[index]}</span>{/each}
   </div>
   {#each marks as mark, index (index)}
     {#if inView(mark.at)}<i class="line" class:danger={mark.danger} style="left:{view.percent(mark.at)}"></i>{/if}

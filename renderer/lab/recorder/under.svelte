@@ -5,9 +5,10 @@
   import { labWords } from '../words.ts';
   import { eventSentence } from './marks.ts';
 
+  /** The popup above the flight recorder's cursor that lists the events at that time. */
   interface Props {
     at: number;
-    /** Position of the cursor, from 0 to 1. */
+    /** The cursor's position, as a fraction from 0 to 1. */
     x: number;
     events: readonly LabEvent[];
   }
@@ -15,10 +16,9 @@
 
   const lab = getLab();
   const words = labWords.recorder;
-  const most = 6;
+  const maxEvents = 6;
 </script>
 
-<!-- The events at the cursor. -->
 <div
   class="under"
   style="left:clamp(8px, calc(var(--names) + (100% - var(--names) - var(--zoom)) * {x.toFixed(
@@ -26,10 +26,10 @@
   )} - 152px), calc(100% - 320px))"
 >
   <b>{clockTime(at)}</b>
-  {#each events.slice(0, most) as event, index (index)}
+  {#each events.slice(0, maxEvents) as event, index (index)}
     <span><time>{clockTime(Date.parse(event.timestamp))}</time> {eventSentence(event, lab.live?.databases)}</span>
   {:else}<span class="dim">{words.nothingBefore}</span>{/each}
-  {#if events.length > most}<span class="dim">{words.more(events.length - most)}</span>{/if}
+  {#if events.length > maxEvents}<span class="dim">{words.more(events.length - maxEvents)}</span>{/if}
 </div>
 
 <style>

@@ -1,38 +1,42 @@
 import { fittingMarks, halfOf, axisTimes, middleOf, type Mark } from './axis.ts';
 
-const minute = 60_000;
+const minuteMs = 60_000;
 
-/** Input of the window. Times are in milliseconds by the backend's clock. */
+/** What the flight recorder's time window is computed from. Times are in milliseconds by the backend's clock. */
 export interface Shown {
   readonly present: number;
   readonly cursor: number | null;
-  /** Start of what should be visible as a whole: the drill or the first event. Null if there is none. */
+  /** The start of the period that should be fully visible: the drill or the first event. Null if there is neither. */
   readonly since: number | null;
-  /** The shortest time shown, in milliseconds. */
+  /** The shortest span to show, in milliseconds. */
   readonly least: number;
   readonly marks: readonly Mark[];
 }
 
 /**
- * The part of the recorded time that is on the screen, the position of a time in it, and the labels that fit on the
- * axis.
+ * The time window of the flight recorder: which part of the recording is visible, where a time lies in it, and which
+ * labels fit on the axis.
  */
 export class RecordWindow {
-  /** Width of the tracks in CSS pixels. */
+  /** The width of the tracks in CSS pixels. */
   width = $state(800);
   /**
-   * Milliseconds shown, chosen by the user. Null: everything up to five minutes, and more if the last event is older.
+   * The span that the user has zoomed to. If null, the window shows everything up to five minutes, or more if the last
+   * event is older than that.
    */
-  #chosen = $state<number | null>(null);
+  #chosenSpanMs = $state<number | null>(null);
 
   constructor(private readonly shown: () => Shown) {}
 
+  /** The visible span, in milliseconds. */
   get reach(): number {
     const { since, least, present, marks } = this.shown();
-    const most = Math.max(5 * minute, (present - (marks.at(-1)?.at ?? present)) * 1.1);
-    return this.#chosen ?? Math.min(most, Math.max(least, since === null ? least : (present - since) * 1.04));
+    const maxSpanMs = Math.max(5 * minuteMs, (present - (marks.at(-1)?.at ?? present)) * 1.1);
+    return (
+      this.#chosenSpanMs ?? Math.min(maxSpanMs, Math.max(least, since === null ? least : (present - since) * 1.04))
+    );
   }
-  /** The time at the right edge. The window follows a cursor that would be outside. */
+  /** The time at the right edge. It is the present, unless the cursor would then be outside the window. */
   get to(): number {
     const { cursor, present } = this.shown();
     return cursor !== null && cursor < present - this.reach ? cursor + this.reach * 0.2 : present;
@@ -44,23 +48,23 @@ export class RecordWindow {
     return this.to === this.shown().present;
   }
 
-  /** 0 at the left edge, 1 at the right. */
+  /** Maps a time to a fraction of the width: 0 at the left edge, 1 at the right. */
   readonly x = (at: number): number => (at - this.from) / this.reach;
 
-  /** The same as a CSS percentage, limited to the window. */
+  /** Maps a time to a CSS percentage of the width, clamped to the window. */
   percent(at: number): string {
     return `${(Math.min(1, Math.max(0, this.x(at))) * 100).toFixed(3)}%`;
   }
 
-  /** The time at a fraction of the width; null for the present. */
+  /** Maps a fraction of the width to a time. Returns null at the present, which means live. */
   at(fraction: number): number | null {
     const at = this.from + fraction * this.reach;
     return at >= this.to - this.reach * 0.005 && this.endsNow ? null : at;
   }
 
-  /** @param factor by which the time that is shown grows */
+  /** Zooms the window. @param factor the factor by which the visible span grows */
   zoom(factor: number): void {
-    this.#chosen = Math.min(24 * 60 * minute, Math.max(5000, this.reach * factor));
+    this.#chosenSpanMs = Math.min(24 * 60 * minuteMs, Math.max(5000, this.reach * factor));
   }
 
   /** The labels that fit without overlapping. */
@@ -70,18 +74,18 @@ export class RecordWindow {
     return fittingMarks(marks, this.x, this.width);
   }
 
-  /** The middle of a label, in CSS pixels. */
+  /** Returns the centre of a label, in CSS pixels. */
   middle(mark: Mark): number {
     return middleOf(mark, this.x, this.width);
   }
 
-  /** Round times that fit between the labels. */
+  /** The round times to print on the axis, where they do not collide with labels. */
   get times(): readonly number[] {
     const { named, width } = this;
     return axisTimes(this.from, this.to, Math.max(2, Math.floor(width / 110))).filter((at) => {
-      const place = this.x(at) * width;
-      const free = named.every((mark) => Math.abs(this.middle(mark) - place) > halfOf(mark) + 34);
-      return place > 30 && place < width - 30 && free;
+      const offsetPx = this.x(at) * width;
+      const isClear = named.every((mark) => Math.abs(this.middle(mark) - offsetPx) > halfOf(mark) + 34);
+      return offsetPx > 30 && offsetPx < width - 30 && isClear;
     });
   }
 }

@@ -4,17 +4,21 @@
   import type { RecordWindow } from './window.svelte.ts';
   import { tickKinds, ticksOf, type Range } from './write-ticks.ts';
 
+  /** A lane of the flight recorder for Keep writing, with a symbol per write: acknowledged, at risk, failed or lost. */
   interface Props {
     view: RecordWindow;
-    /** Those of one side. */
+    /** The writes of one side of a partition, or all writes if there is none. */
     spans: readonly WriteSpan[];
-    /** The times that are shaded. */
+    /** The periods to shade, in which this lane stood for one side of a partition. */
     asSide: readonly Range[];
   }
   let { view, spans, asSide }: Props = $props();
 
-  /** The least pixels and milliseconds between two ticks. More ticks than writes would be invented. */
-  const apart = { pixels: 10, ms: 200 } as const;
+  /**
+   * The minimum spacing of two ticks, in pixels and in milliseconds. Closer ticks would suggest more writes than were
+   * made.
+   */
+  const minSpacing = { pixels: 10, ms: 200 } as const;
   const shapes: Readonly<Record<WriteSpan['kind'], string>> = {
     acknowledged: 'm0-4v8',
     'at-risk': 'm-2.5 0a2.5 2.5 0 1 0 5 0a2.5 2.5 0 1 0-5 0',
@@ -22,21 +26,21 @@
     lost: 'm-2.5-2.5h5v5h-5z',
   };
   const paths = $derived.by(() => {
-    const places = Math.max(1, Math.floor(Math.min(view.width / apart.pixels, view.reach / apart.ms)));
-    const ticks = ticksOf(spans, view, places);
-    const x = (place: number) => Math.round(((place + 0.5) / places) * view.width);
+    const slotCount = Math.max(1, Math.floor(Math.min(view.width / minSpacing.pixels, view.reach / minSpacing.ms)));
+    const ticks = ticksOf(spans, view, slotCount);
+    const x = (slot: number) => Math.round(((slot + 0.5) / slotCount) * view.width);
     return tickKinds.map((kind) => ({
       kind,
-      d: ticks.map((tick, place) => (tick === kind ? `M${String(x(place))} 11${shapes[kind]}` : '')).join(''),
+      d: ticks.map((tick, slot) => (tick === kind ? `M${String(x(slot))} 11${shapes[kind]}` : '')).join(''),
     }));
   });
-  const pixelOf = (at: number) => Math.round(Math.min(1, Math.max(0, view.x(at))) * view.width);
+  const toPixel = (at: number) => Math.round(Math.min(1, Math.max(0, view.x(at))) * view.width);
 </script>
 
 <div class="track" title={writingWords.laneTip}>
   <svg aria-hidden="true">
     {#each asSide as { from, to }, index (index)}
-      <rect x={pixelOf(from)} y="2" width={pixelOf(to) - pixelOf(from)} height="18" />
+      <rect x={toPixel(from)} y="2" width={toPixel(to) - toPixel(from)} height="18" />
     {/each}
     {#each paths as { kind, d } (kind)}{#if d !== ''}<path data-writes={kind} {d} />{/if}{/each}
   </svg>

@@ -4,18 +4,21 @@ import type { WriteSpan } from '../../../shared/model/writing.ts';
 import { writingWords as words } from '../writing/words.ts';
 import type { Range } from './write-ticks.ts';
 
-/** The writes of one side. The first lane also has those without a partition. */
+/**
+ * A lane of the flight recorder with Keep writing's writes on one side of a partition. The first lane also has the
+ * writes made while there is no partition.
+ */
 export interface WriteLane {
   readonly title: string;
   readonly spans: readonly WriteSpan[];
-  /** When the first lane was a side. Empty for the others. */
+  /** The periods in which the first lane stood for one side of a partition. Empty for the other lanes. */
   readonly asSide: readonly Range[];
 }
 
 const overlap = (a: Range, b: Range): boolean => a.to >= b.from && a.from <= b.to;
 
-/** The times between the changes of links, each with the number of its sides: 0 without a partition. */
-function periodsOf(events: readonly LabEvent[]): readonly (Range & { readonly sides: number })[] {
+/** Lists the periods between changes of links, each with the number of sides of its partition, or 0 if it had none. */
+function listLinkPeriods(events: readonly LabEvent[]): readonly (Range & { readonly sides: number })[] {
   const changes = events
     .filter(({ type }) => type === 'link')
     .map((event) => ({ from: timeOf(event), sides: Number(event.attributes['sides'] ?? 0) }));
@@ -25,11 +28,16 @@ function periodsOf(events: readonly LabEvent[]): readonly (Range & { readonly si
   }));
 }
 
-/** The first lane, and one for each further side that has writes in the shown time. */
-export function writeLanes(all: readonly WriteSpan[], events: readonly LabEvent[], shown: Range): readonly WriteLane[] {
-  const periods = periodsOf(events);
-  // A write has the side on which it has ended, and can have been sent before that side existed.
-  const spans = all.flatMap((span) => {
+/** Builds the first lane, and one for each further side that has writes in the visible period. */
+export function writeLanes(
+  allSpans: readonly WriteSpan[],
+  events: readonly LabEvent[],
+  visible: Range,
+): readonly WriteLane[] {
+  const periods = listLinkPeriods(events);
+  // A write belongs to the side on which it completed, but can have been sent before that side existed. Clip each span
+  // to its side's periods, and move the parts without a partition to the first lane.
+  const spans = allSpans.flatMap((span) => {
     if (span.lane === 0) return [span];
     return periods
       .filter((period) => overlap(period, span) && (period.sides === 0 || period.sides > span.lane))
@@ -40,9 +48,9 @@ export function writeLanes(all: readonly WriteSpan[], events: readonly LabEvent[
         to: Math.min(to, span.to),
       }));
   });
-  const isWritten = (period: Range) => all.some((span) => overlap(span, period));
-  const asSide = periods.filter((period) => period.sides > 0 && overlap(period, shown) && isWritten(period));
-  const lanes = new Set([0, ...spans.filter((span) => overlap(span, shown)).map(({ lane }) => lane)]);
+  const hasWrites = (period: Range) => allSpans.some((span) => overlap(span, period));
+  const asSide = periods.filter((period) => period.sides > 0 && overlap(period, visible) && hasWrites(period));
+  const lanes = new Set([0, ...spans.filter((span) => overlap(span, visible)).map(({ lane }) => lane)]);
   return [...lanes]
     .toSorted((a, b) => a - b)
     .map((lane) => ({

@@ -1,25 +1,28 @@
 import type { WriteSpan } from '../../../shared/model/writing.ts';
 
-/** The kind that is drawn where several fall into one place comes first. */
+/** The kinds of ticks in a lane of writes, by priority: if several fall into one slot, the first of these is drawn. */
 export const tickKinds = ['lost', 'failed', 'at-risk', 'acknowledged'] as const satisfies WriteSpan['kind'][];
 
-/** A part of the time, in milliseconds since 1970. */
+/** A period of time, in milliseconds since 1970. */
 export interface Range {
   readonly from: number;
   readonly to: number;
 }
 
-/** Cuts a time into equal places, and says what to draw in each. Null where no write was tried. */
+/**
+ * Divides a period into equal slots, and returns the kind of write to draw in each, or null where no write was
+ * attempted.
+ */
 export function ticksOf(
   spans: readonly WriteSpan[],
   { from, to }: Range,
-  places: number,
+  slotCount: number,
 ): readonly (WriteSpan['kind'] | null)[] {
-  const ticks = new Array<WriteSpan['kind'] | null>(places).fill(null);
-  const placeOf = (at: number) => Math.floor(((at - from) / (to - from)) * places);
+  const ticks = new Array<WriteSpan['kind'] | null>(slotCount).fill(null);
+  const getSlot = (at: number) => Math.floor(((at - from) / (to - from)) * slotCount);
   for (const kind of tickKinds.toReversed())
     for (const span of spans)
       if (span.kind === kind && span.to >= from)
-        ticks.fill(kind, Math.max(0, placeOf(span.from)), placeOf(span.to) + 1);
+        ticks.fill(kind, Math.max(0, getSlot(span.from)), getSlot(span.to) + 1);
   return ticks;
 }

@@ -2,23 +2,28 @@
   import { age } from '../words.ts';
   import { getLab } from '../lab-state.svelte.ts';
 
+  /** How long ago a value in the side panel was observed. It is highlighted if the observation is overdue. */
   interface Props {
-    /** When it was observed, by the clock of the backend. Null if never. */
+    /** When the value was observed, by the backend's clock, or null if never. */
     at: number | null;
-    /** Adds a separator before it, for the end of a line. */
+    /** Adds a separator before the age, for use at the end of a line. */
     dot?: boolean;
-    /** The age in milliseconds that counts as late: twice the interval of the source, which is 3 s for replicas. */
+    /**
+     * The age in milliseconds above which the value is overdue: twice the poll interval of its source, which is 3 s for
+     * replicas.
+     */
     late?: number;
   }
   let { at, dot = false, late = 6_000 }: Props = $props();
 
   const lab = getLab();
-  // A past view is reused while only ages change, so the exact age at a past time is unknown.
-  const words = $derived(at === null || lab.past.shown !== null ? '' : age(at, lab.now));
+  // Show no age in a past view. A recorded view is reused while only ages change, so the exact age at a past time is
+  // unknown.
+  const ageText = $derived(at === null || lab.past.shown !== null ? '' : age(at, lab.now));
   const isLate = $derived(at !== null && lab.now - at > late);
 </script>
 
-{#if words}<span class="age" class:late={isLate}>{dot ? ' · ' : ''}{words}</span>{/if}
+{#if ageText}<span class="age" class:late={isLate}>{dot ? ' · ' : ''}{ageText}</span>{/if}
 
 <style>
   .late {

@@ -6,6 +6,10 @@
   import { labWords } from '../words.ts';
   import Section from './section.svelte';
 
+  /**
+   * The side panel's section on connecting to the lab's databases from this computer: the command that forwards a port,
+   * then the client commands.
+   */
   interface Props {
     connections: readonly LabConnection[];
   }

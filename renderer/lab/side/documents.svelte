@@ -5,6 +5,7 @@
   import { labWords } from '../words.ts';
   import Section from './section.svelte';
 
+  /** The side panel's list of the files that a lab or a node was created from. A click opens a file. */
   interface Props {
     title: string;
     documents: readonly LabDocument[];

@@ -6,11 +6,17 @@
   import Age from './age.svelte';
   import Section from './section.svelte';
 
+  /**
+   * The side panel's list of the product's objects, such as instances or storage pools. For the whole lab it is grouped
+   * by kind.
+   */
   interface Props {
     entities: EntitiesView;
-    /** Only shows objects on this node, with their state there. Default: all objects, with their nodes. */
+    /**
+     * Lists only the objects on this node, with their state there. By default, all objects are listed with their nodes.
+     */
     node?: string;
-    /** Only shows objects of this kind. */
+    /** Lists only the objects of this kind. */
     kind?: string;
   }
   let { entities, node, kind }: Props = $props();
@@ -23,21 +29,22 @@
       .filter((one) => kind === undefined || one.kind === kind),
   );
   const kinds = $derived([...new Set(shown.map(({ kind }) => kind))]);
-  /** A long list on a node has no facts. They are also in the panel of the lab. */
+  /** A long list for one node omits the objects' facts, which the lab's panel shows too. */
   const isCompact = $derived(node !== undefined && shown.length > 4);
-  const isOld = $derived(!entities.answers && entities.observedAt !== null);
+  const isStale = $derived(!entities.answers && entities.observedAt !== null);
   const keys = $derived(new Map([...entitiesByKey(entities.entities)].map(([key, entity]) => [entity, key])));
-  const keyOf = (entity: EntityView): string => keys.get(entity) ?? '';
-  const stateOf = ({ on, state }: EntityView): string | null => on.find((one) => one.node === node)?.state ?? state;
-  const differs = ({ on, state }: EntityView): boolean => on.some((one) => one.state !== null && one.state !== state);
+  const getKey = (entity: EntityView): string => keys.get(entity) ?? '';
+  const getState = ({ on, state }: EntityView): string | null => on.find((one) => one.node === node)?.state ?? state;
+  const hasDifferingStates = ({ on, state }: EntityView): boolean =>
+    on.some((one) => one.state !== null && one.state !== state);
 </script>
 
 {#snippet row(entity: EntityView)}
-  {@const state = stateOf(entity)}
+  {@const state = getState(entity)}
   <li class:pending={entity.pending}>
     <span class="line">
       <span class="name">
-        <button onclick={() => lab.selectEntity(keyOf(entity))}>
+        <button onclick={() => lab.selectEntity(getKey(entity))}>
           <b>{entity.name}</b>
         </button>{#if node !== undefined && kind === undefined}&nbsp;<i>{entity.kind}</i>{/if}
       </span>
@@ -45,14 +52,14 @@
     </span>
     {#if (node === undefined && entity.on.length > 0) || (entity.facts.length > 0 && !isCompact)}
       <span class="more">
-        {#if node === undefined && entity.on.length === lab.view?.nodes.length && !differs(entity)}
+        {#if node === undefined && entity.on.length === lab.view?.nodes.length && !hasDifferingStates(entity)}
           <span>{words.onAll(entity.on.length)}</span>
         {:else if node === undefined}
           {#each entity.on as one (one.node)}
             <span>
               <button onclick={() => lab.selectNode(one.node)}>
                 {one.node}
-              </button>{#if differs(entity)}&nbsp;{one.state ?? ''}{/if}
+              </button>{#if hasDifferingStates(entity)}&nbsp;{one.state ?? ''}{/if}
             </span>
           {/each}
         {/if}
@@ -65,25 +72,25 @@
 {#if shown.length > 0 || node === undefined}
   <Section
     title={kind !== undefined ? words.traffic : node === undefined ? words.title : words.onNode(node)}
-    old={isOld}
+    old={isStale}
   >
     {#snippet note()}
-      {#if isOld && entities.observedAt !== null}{labWords.past.lastKnown(entities.observedAt, null)}
+      {#if isStale && entities.observedAt !== null}{labWords.past.lastKnown(entities.observedAt, null)}
       {:else}{entities.source}<Age at={entities.observedAt} dot late={60_000} />{/if}
     {/snippet}
     {#if entities.observedAt === null}<p class="sub">{words.noResponseYet(entities.source)}</p>
     {:else if shown.length === 0}<p class="sub">{words.none}</p>{/if}
     {#if kind !== undefined || node !== undefined}
       <ul>
-        {#each shown as entity (keyOf(entity))}{@render row(entity)}{/each}
+        {#each shown as entity (getKey(entity))}{@render row(entity)}{/each}
       </ul>
     {:else}
       {#each kinds as each (each)}
-        {@const all = shown.filter((one) => one.kind === each)}
-        <details open={entities.replicated === true || all.some(({ pending }) => pending)}>
-          <summary>{each}<span class="count">{all.length}</span></summary>
+        {@const ofKind = shown.filter((one) => one.kind === each)}
+        <details open={entities.replicated === true || ofKind.some(({ pending }) => pending)}>
+          <summary>{each}<span class="count">{ofKind.length}</span></summary>
           <ul>
-            {#each all as entity (keyOf(entity))}{@render row(entity)}{/each}
+            {#each ofKind as entity (getKey(entity))}{@render row(entity)}{/each}
           </ul>
         </details>
       {/each}

@@ -1,10 +1,13 @@
 <script lang="ts" module>
-  /** A name and its value. `plain` values are prose. All others can be typed, or were printed by a program. */
+  /**
+   * A name and its value in the side panel. `plain` marks a value as prose. Other values are literal text that can be
+   * typed or was printed by a program.
+   */
   export interface Fact {
     readonly name: string;
     readonly value: string;
     readonly plain?: boolean;
-    /** Beside the value, e.g. the node that an id belongs to. */
+    /** Dimmed text beside the value, e.g. the node that an id belongs to. */
     readonly aside?: string;
   }
 </script>
@@ -14,9 +17,10 @@
   import Unbroken from '../../parts/unbroken.svelte';
   import WholeWords from '../../parts/whole-words.svelte';
 
+  /** A definition list of names and values, used throughout the side panel. */
   interface Props {
     facts: readonly Fact[];
-    /** Facts that are hidden until the user opens them. */
+    /** Further facts, which are collapsed until the user expands them. */
     more?: readonly Fact[];
   }
   let { facts, more = [] }: Props = $props();

@@ -7,11 +7,15 @@
   import { labWords } from '../words.ts';
   import Section from './section.svelte';
 
+  /**
+   * The side panel's list of the actions that were planned for after the deploy. It is shown while some are unfinished,
+   * with buttons to continue or skip them.
+   */
   interface Props {
     made: Made;
     /**
-     * Continues with an action, counted from 1. One more than their number skips all that are not done. Null while a
-     * run changes the lab.
+     * Continues from an action, counted from 1. Passing one more than the number of actions skips all unfinished ones.
+     * Null while a run is changing the lab.
      */
     onContinue: ((from: number) => void) | null;
   }
@@ -24,9 +28,9 @@
     left: 'stopped',
     unknown: 'warn',
   };
-  const titleOf = ({ title, on, with: settings }: FollowUp): string =>
+  const formatTitle = ({ title, on, with: settings }: FollowUp): string =>
     pageWords.options.nextAction(title, on, settings);
-  const isOpen = ({ state }: FollowUp): boolean => state !== 'done' && state !== 'left';
+  const isUnfinished = ({ state }: FollowUp): boolean => state !== 'done' && state !== 'left';
 </script>
 
 {#if made.error !== null}
@@ -35,16 +39,16 @@
   <Section title={words.after} note={words.kept}>
     <ol>
       {#each made.followUps as action, index (index)}
-        {@const title = titleOf(action)}
+        {@const title = formatTitle(action)}
         <li>
           <Mark kind={marks[action.state]} size={14} />
           <span class="what">
-            <b class:over={!isOpen(action)}>{title}</b>
+            <b class:over={!isUnfinished(action)}>{title}</b>
             <span class="state" class:open={action.state === 'begun' || action.state === 'unknown'}>
               {words.states[action.state]}
             </span>
           </span>
-          {#if isOpen(action) && onContinue !== null}
+          {#if isUnfinished(action) && onContinue !== null}
             {@const begun = action.state === 'begun'}
             <Button
               small

@@ -5,9 +5,13 @@
   import Age from './age.svelte';
   import { beliefs, explain, type Belief } from './beliefs.ts';
 
+  /**
+   * The table "Leader according to each node" in the side panel and the drill card: a row per node and a column per
+   * database, followed by an explanation of any disagreement.
+   */
   interface Props {
     databases: readonly DatabaseView[];
-    /** Leaves out the sentence below the table, if it is shown elsewhere. */
+    /** Omits the explanation below the table, for when it is shown elsewhere. */
     unexplained?: boolean;
   }
   let { databases, unexplained = false }: Props = $props();
@@ -15,17 +19,18 @@
   const lab = getLab();
   const words = labWords.matrix;
   const rows = $derived.by(() => {
-    const all = databases.map((database) => new Map(beliefs(database).map((cell) => [cell.node, cell])));
+    const beliefsByDatabase = databases.map((database) => new Map(beliefs(database).map((cell) => [cell.node, cell])));
     const names = lab.view?.nodes.map((node) => node.name) ?? [];
     return names
-      .map((node) => ({ node, cells: all.map((cells) => cells.get(node) ?? null) }))
+      .map((node) => ({ node, cells: beliefsByDatabase.map((cells) => cells.get(node) ?? null) }))
       .filter((row) => row.cells.some((cell) => cell !== null && cell.state !== 'none'));
   });
   const sentences = $derived(databases.map(explain).filter((sentence) => sentence !== null));
-  const silent = (cells: readonly (Belief | null)[]): boolean =>
+  const isUnresponsive = (cells: readonly (Belief | null)[]): boolean =>
     cells.every((cell) => cell === null || ['silent', 'gone', 'asking'].includes(cell.state));
-  const isAsked = (cells: readonly (Belief | null)[]): boolean => cells.some((cell) => cell?.state === 'asking');
-  const lastSeen = (cells: readonly (Belief | null)[]): number | null =>
+  const isAwaitingResponse = (cells: readonly (Belief | null)[]): boolean =>
+    cells.some((cell) => cell?.state === 'asking');
+  const getLastSeenAt = (cells: readonly (Belief | null)[]): number | null =>
     cells.reduce<number | null>((last, cell) => Math.max(last ?? 0, cell?.observedAt ?? 0) || null, null);
 </script>
 
@@ -43,14 +48,14 @@
           <th scope="row">
             <button onclick={() => lab.selectNode(row.node)} title={words.select(row.node)}>{row.node}</button>
           </th>
-          {#if silent(row.cells)}
-            {@const seen = lastSeen(row.cells)}
+          {#if isUnresponsive(row.cells)}
+            {@const lastSeenAt = getLastSeenAt(row.cells)}
             <td class="off" colspan={databases.length}>
-              {isAsked(row.cells)
+              {isAwaitingResponse(row.cells)
                 ? words.asking
-                : seen === null
+                : lastSeenAt === null
                   ? words.never
-                  : words.noResponseFor(lab.nowFine - seen)}
+                  : words.noResponseFor(lab.nowFine - lastSeenAt)}
             </td>
           {:else}
             {#each row.cells as cell, index (databases[index]?.id)}
@@ -78,7 +83,7 @@
   <p>
     {#if sentences.length > 0}{sentences.join(
         ' ',
-      )}{:else if rows.some( (row) => isAsked(row.cells) )}{words.asking}{:else if rows.length === 0}{words.noCopyResponds}{:else}{words.agree}{/if}
+      )}{:else if rows.some( (row) => isAwaitingResponse(row.cells) )}{words.asking}{:else if rows.length === 0}{words.noCopyResponds}{:else}{words.agree}{/if}
   </p>
 {/if}
 
@@ -128,7 +133,7 @@
   b {
     display: block;
   }
-  /* Side by side if there is room, without line breaks inside. */
+  /* Keep these side by side if there is room, and never break a line inside one. */
   .named-leader {
     display: flex;
     flex-wrap: wrap;

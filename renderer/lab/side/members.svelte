@@ -5,11 +5,12 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
+  /** The side panel's table of the cluster's members, as the product reports them. */
   interface Props {
     members: readonly MemberView[];
-    /** Nodes of the lab. A member that is not among them has lost its container. */
+    /** The lab's nodes. A member that is not among them has lost its container. */
     nodes: readonly NodeView[];
-    /** Removes a member without a node from the cluster. Null if that is not possible now. */
+    /** Removes a member that has no node from the cluster. Null while that is not possible. */
     onRemove: ((member: string) => void) | null;
   }
   let { members, nodes, onRemove }: Props = $props();
@@ -17,12 +18,12 @@
   const lab = getLab();
   const words = labWords.lab.columns;
   /**
-   * Some products have more facts about members. They get a second line, and common facts are shown once below the
-   * table.
+   * Whether the product reports further facts about members. Those get a second line, and facts common to all members
+   * are shown once below the table.
    */
   const hasFacts = $derived(members.some(({ message, facts }) => message !== undefined || facts !== undefined));
-  const ofAll = $derived(commonFacts(members));
-  const nodeOf = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);
+  const sharedFacts = $derived(commonFacts(members));
+  const findNode = (member: MemberView): NodeView | undefined => nodes.find(({ name }) => name === member.name);
 </script>
 
 <div class="members" class:rich={hasFacts}>
@@ -37,8 +38,8 @@
     </thead>
     <tbody>
       {#each members as member (member.name)}
-        {@const node = nodeOf(member)}
-        {@const more = hasFacts ? distinctFacts(member, members) : []}
+        {@const node = findNode(member)}
+        {@const memberFacts = hasFacts ? distinctFacts(member, members) : []}
         <tr class:old={!member.answers}>
           <td class="name">
             {#if node !== undefined}
@@ -64,13 +65,16 @@
             <td>{node === undefined ? '' : node.answers.answers ? words.answersNow : words.answersNot}</td>
           {/if}
         </tr>
-        {#if more.length > 0}
-          <tr class="more" class:old={!member.answers}><td colspan="4">{more.join(' · ')}</td></tr>
+        {#if memberFacts.length > 0}
+          <tr class="more" class:old={!member.answers}><td colspan="4">{memberFacts.join(' · ')}</td></tr>
         {/if}
       {/each}
     </tbody>
   </table>
-  {#if hasFacts && ofAll.length > 0}<p class="all"><b>{labWords.lab.membersAll}</b> {ofAll.join(' · ')}</p>{/if}
+  {#if hasFacts && sharedFacts.length > 0}<p class="all">
+      <b>{labWords.lab.membersAll}</b>
+      {sharedFacts.join(' · ')}
+    </p>{/if}
 </div>
 
 <style>
@@ -161,7 +165,7 @@
     text-decoration: underline;
   }
   @media (max-width: 1200px) {
-    /* The address is also in the panel of the node. Here it would leave no room for the status. */
+    /* Hide the address, which would leave no room for the status. The node's panel shows it too. */
     .address {
       display: none;
     }

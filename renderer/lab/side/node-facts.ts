@@ -11,16 +11,17 @@ import type { Fact } from './facts.svelte';
 
 const words = labWords.node;
 
-/** The replica of one database on a node, as a row of the table. */
+/** A node's replica of one database, as a row of the replica table in the node's side panel. */
 export interface ReplicaRow {
   readonly database: DatabaseView;
   readonly replica: Replica;
-  /** Whether it disagrees with the other replicas. */
+  /** Whether the replica disagrees with the others about the leader. */
   readonly disagrees: boolean;
   /** The leader according to this replica, or null. */
   readonly names: string | null;
 }
 
+/** Lists a node's replicas, one row for each database that it has a replica of. */
 export function replicaRows(view: LabView, node: string): readonly ReplicaRow[] {
   return view.databases.flatMap((database) => {
     const replica = database.replicas.find((one) => one.node === node);
@@ -31,29 +32,32 @@ export function replicaRows(view: LabView, node: string): readonly ReplicaRow[] 
   });
 }
 
-/** What happened to a node, if its facts are from before that. Null if the node just does not respond. */
+/**
+ * Returns what happened to a node as a participle such as `killed`, for the note that its facts date from before that.
+ * Null if the node is merely unresponsive.
+ */
 export function before(card: Card | undefined): string | null {
   return card?.incident?.isParticiple === true ? card.incident.words : null;
 }
 
-/** The state of each service on a node. */
+/** Lists the state of each service on a node, for the side panel. */
 export function serviceFacts(view: LabView, node: NodeView, rows: readonly ReplicaRow[]): readonly Fact[] {
   return node.services.map((name) => ({
     name,
-    value: networkService(name, view, node.name) ?? serviceOf(node, rows),
+    value: networkService(name, view, node.name) ?? describeServiceState(node, rows),
     plain: true,
   }));
 }
 
-function serviceOf(node: NodeView, rows: readonly ReplicaRow[]): string {
+function describeServiceState(node: NodeView, rows: readonly ReplicaRow[]): string {
   if (node.state !== 'running') return words.service.notRunning;
-  // The product lists its services whether they run or not. Only a response shows that one does.
+  // The product lists its services whether they run or not. Only a response proves that one does.
   return rows.some(({ replica }) => replica.answers && replica.kind !== 'none')
     ? words.service.running
     : words.service.enabled;
 }
 
-/** Everything that the product reports about a member. */
+/** Lists everything that the product reports about a member, for the side panel. */
 export function memberFacts({ status, message, role, address, facts = [] }: MemberView): readonly Fact[] {
   const { columns } = labWords.lab;
   const fact = (name: string, value: string | null | undefined, plain: boolean): readonly Fact[] =>
@@ -67,23 +71,23 @@ export function memberFacts({ status, message, role, address, facts = [] }: Memb
   ];
 }
 
-/** What the engine reports about the container of a node. */
+/** Lists what the engine reports about a node's container. The facts in `more` are collapsed at first. */
 export function containerFacts(
   lab: string,
   node: NodeView,
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
   const { facts } = words;
   const addresses = node.addresses.map((one) => (one.connected ? one.address : facts.cutAddress(one.address)));
-  const limit = node.memoryLimitMiB;
+  const memoryLimitMiB = node.memoryLimitMiB;
   const version = versionWords(node);
   return {
     main: [
       ...(version === '' ? [] : [{ name: facts.version, value: version }]),
       { name: facts.addresses, value: addresses.join(', ') || facts.none },
       ...(node.usage === null
-        ? [{ name: facts.memory, value: facts.atMost(limit) }]
+        ? [{ name: facts.memory, value: facts.atMost(memoryLimitMiB) }]
         : [
-            { name: facts.memory, value: facts.memoryOf(node.usage.memoryMiB, limit) },
+            { name: facts.memory, value: facts.memoryOf(node.usage.memoryMiB, memoryLimitMiB) },
             { name: facts.cpu, value: facts.cpuOf(node.usage.cpuPercent) },
           ]),
       ...(node.exitCode === null ? [] : [{ name: facts.lastExit, value: String(node.exitCode) }]),

@@ -14,6 +14,10 @@
   import { labWords } from '../words.ts';
   import PanelHead from './panel-head.svelte';
 
+  /**
+   * The header of a node's side panel: its name and state, and the buttons and menus to open a shell, repair it, break
+   * it or run actions on it.
+   */
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
@@ -28,23 +32,25 @@
   const card = $derived(lab.cards.get(node.name));
   const hasShell = $derived(node.state === 'running');
   const repair = $derived(tasks.allowed(node).find((action) => ['start', 'resume', 'reconnect'].includes(action)));
-  const back = $derived(tasks.bringBack(node.name));
+  const rejoinRepair = $derived(tasks.bringBack(node.name));
   const state = $derived.by(() => {
     const since = node.since === null ? '' : words.since(lab.now - node.since);
     if (node.state === 'running') return words.running(node.cut, since);
-    const what = card?.incident?.words ?? node.state;
-    return card?.incident && since !== '' ? words.incident(what, since) : what;
+    const stateText = card?.incident?.words ?? node.state;
+    return card?.incident && since !== '' ? words.incident(stateText, since) : stateText;
   });
 </script>
 
 <PanelHead title={node.name} note={state} onClose={() => lab.deselect()}>
-  <!-- There are no actions for a past view. -->
+  <!-- A past view is read-only. -->
   {#if lab.past.shown === null}
     <div class="actions">
-      {#if back !== null}<Button kind="primary" small onclick={() => void back.run()}>{back.title}</Button>{/if}
+      {#if rejoinRepair !== null}<Button kind="primary" small onclick={() => void rejoinRepair.run()}>
+          {rejoinRepair.title}
+        </Button>{/if}
       {#if hasShell}
         <Button
-          kind={back === null ? 'primary' : 'plain'}
+          kind={rejoinRepair === null ? 'primary' : 'plain'}
           small
           icon={SquareTerminal}
           onclick={() => onOpenShell(node.name)}

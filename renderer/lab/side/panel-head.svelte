@@ -4,15 +4,16 @@
   import Button from '../../parts/button.svelte';
   import { words } from '../../lib/words.ts';
 
+  /** The header of a panel beside the canvas: a title, a note and a close button. */
   interface Props {
     title: string;
-    /** Beside the title, or below a long title. */
+    /** Dimmed text beside the title, or below a long title. */
     note?: string;
-    /** Closes the panel. Left out if there is nothing to go back to. */
+    /** Closes the panel. If omitted, there is no close button. */
     onClose?: (() => void) | undefined;
     /** Accessible name of the close button. */
     close?: string;
-    /** Below the title, e.g. buttons. */
+    /** Content below the title, e.g. buttons. */
     children?: Snippet;
   }
   let { title, note = '', onClose, close = words.common.close, children }: Props = $props();

@@ -12,6 +12,10 @@
   import Facts, { type Fact } from './facts.svelte';
   import Section from './section.svelte';
 
+  /**
+   * The side panel's section on the version of the recipe folder that the lab uses: its hash, its last test, and
+   * whether the folder has changed since.
+   */
   interface Props {
     version: RecipeVersion;
   }
@@ -50,7 +54,7 @@
     <Facts {facts} />
     {#if isOwn && test?.passed !== true}
       <p class="sub t12">{test === undefined ? words.untested : words.doubtful}</p>
-      <!-- After a change, the command would test another version. -->
+      <!-- Do not suggest the test after the folder has changed, because it would test a different version. -->
       {#if changed === undefined && origin !== 'lab'}
         <TypedCommand lines={[shellLine(['quorate', 'recipe', 'test', folder ?? lab.recipe?.kind ?? ''])]} />
       {/if}

@@ -6,42 +6,43 @@ import { labWords } from '../words.ts';
 import type { Fact } from './facts.svelte';
 
 const words = labWords.replica;
-const yesNo = (value: boolean | null): string | null => (value === null ? null : value ? words.yes : words.no);
+const formatYesNo = (value: boolean | null): string | null => (value === null ? null : value ? words.yes : words.no);
 
 /**
- * All known fields of a replica, with the names that the product uses. Unknown fields are left out, so that the known
- * ones are easy to find. `more`: fields that are also in the table of replicas, or that few users need.
+ * Lists a replica's fields for the side panel, under the names that the product uses. Unknown fields are omitted, so
+ * that the known ones are easy to find. `more` has the fields that the table of replicas also shows, or that few users
+ * need.
  */
 export function replicaFacts(
   replica: Replica,
   database: DatabaseView,
 ): { readonly main: readonly Fact[]; readonly more: readonly Fact[] } {
-  const nodeOf = (id: string | null): string | undefined =>
+  const findNodeByServerId = (id: string | null): string | undefined =>
     replica.servers.find((server) => server.id === id)?.node ?? undefined;
-  const fact = (name: string, value: string | number | null, more: Partial<Fact> = {}): readonly Fact[] =>
-    value === null || value === '' ? [] : [{ name, value: String(value), ...more }];
-  const voted = nodeOf(replica.vote);
-  const own = database.traits.words;
-  const leads = capitalised(own.leader);
+  const fact = (name: string, value: string | number | null, extra: Partial<Fact> = {}): readonly Fact[] =>
+    value === null || value === '' ? [] : [{ name, value: String(value), ...extra }];
+  const votedFor = findNodeByServerId(replica.vote);
+  const productTerms = database.traits.words;
+  const leaderLabel = capitalised(productTerms.leader);
   return {
     main: [
       ...fact(words.status, replica.status, { plain: true }),
-      ...syncFacts(replica, database),
+      ...listSyncFacts(replica, database),
       ...(replica.facts ?? []).flatMap(({ label, value }) => fact(label, value)),
       ...fact(words.passedOver, replica.passedOver ?? null, { plain: true }),
-      ...fact(own.id, replica.serverId),
+      ...fact(productTerms.id, replica.serverId),
       ...fact(words.address, replica.address),
-      ...fact(words.vote, replica.vote, voted === undefined ? {} : { aside: voted }),
+      ...fact(words.vote, replica.vote, votedFor === undefined ? {} : { aside: votedFor }),
       ...fact(words.log, replica.log),
       ...fact(words.notCommitted, replica.notCommitted),
       ...fact(words.connections, replica.connections.join(' ')),
     ],
     more: [
       ...fact(words.role, replica.role, { plain: true }),
-      ...fact(words.connected, yesNo(replica.connected), { plain: true }),
-      ...fact(words.votes, yesNo(replica.votes), { plain: true }),
-      ...fact(capitalised(own.term), replica.term),
-      ...fact(leads, replica.leader === replica.node ? labWords.beliefs.itself : replica.leader, { plain: true }),
+      ...fact(words.connected, formatYesNo(replica.connected), { plain: true }),
+      ...fact(words.votes, formatYesNo(replica.votes), { plain: true }),
+      ...fact(capitalised(productTerms.term), replica.term),
+      ...fact(leaderLabel, replica.leader === replica.node ? labWords.beliefs.itself : replica.leader, { plain: true }),
       ...fact(words.clusterId, replica.clusterId),
       ...fact(words.index, replica.index),
       ...fact(words.electionTimer, database.electionTimer === null ? null : words.ms(database.electionTimer)),
@@ -54,18 +55,26 @@ export function replicaFacts(
   };
 }
 
-/** What a backup reports about its replication, and what was measured. Nothing is measured if it is not in sync. */
-function syncFacts(replica: Replica, database: DatabaseView): readonly Fact[] {
+/**
+ * Lists what a standby reports about its replication, and its measured lag. If it is out of sync, the reason replaces
+ * the lag.
+ */
+function listSyncFacts(replica: Replica, database: DatabaseView): readonly Fact[] {
   const { sync } = replica;
   if (sync === undefined) return [];
-  const own = labWords.sync;
+  const syncWords = labWords.sync;
   const following = followingOf(replica, database);
-  const behind = behindWords(sync) ?? own.notMeasured;
-  const connection = sync.connected === null ? labWords.side.unknown : sync.connected ? own.seen : own.notSeen;
+  const behind = behindWords(sync) ?? syncWords.notMeasured;
+  const connection =
+    sync.connected === null ? labWords.side.unknown : sync.connected ? syncWords.seen : syncWords.notSeen;
   return [
-    { name: own.from, value: sync.from, ...(sync.node === null ? {} : { aside: sync.node }) },
-    { name: own.connection, value: connection, plain: true },
-    { name: own.behind, value: following?.state === 'outOfSync' ? own.outOfSync(following.why) : behind, plain: true },
-    ...(sync.exclude.length === 0 ? [] : [{ name: own.exclude, value: sync.exclude.join(', ') }]),
+    { name: syncWords.from, value: sync.from, ...(sync.node === null ? {} : { aside: sync.node }) },
+    { name: syncWords.connection, value: connection, plain: true },
+    {
+      name: syncWords.behind,
+      value: following?.state === 'outOfSync' ? syncWords.outOfSync(following.why) : behind,
+      plain: true,
+    },
+    ...(sync.exclude.length === 0 ? [] : [{ name: syncWords.exclude, value: sync.exclude.join(', ') }]),
   ];
 }

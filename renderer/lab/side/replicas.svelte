@@ -6,23 +6,27 @@
   import { labWords } from '../words.ts';
   import type { ReplicaRow } from './node-facts.ts';
 
+  /**
+   * The table in a node's side panel with its replica of each database: role, term, log index and leader. A click
+   * selects the database whose details are shown below.
+   */
   interface Props {
     node: string;
     rows: readonly ReplicaRow[];
-    /** Id of the database whose details are shown below. */
+    /** The id of the database whose details are shown below. */
     chosen: string | undefined;
   }
   let { node, rows, chosen }: Props = $props();
 
   const lab = getLab();
   const words = labWords.node.columns;
-  /** There is no column for values that no replica has. Without terms, there is a column for ids. */
+  /** A column is omitted if no replica has a value for it. Server ids take the place of terms if there are none. */
   const hasTerm = $derived(rows.some(({ replica }) => replica.term !== null));
   const withId = $derived(hasTerm ? undefined : rows.find(({ replica }) => replica.serverId !== null));
-  /** The word of the product as a heading, if all databases have the same. */
-  function heading(of: 'leader' | 'term'): string {
-    const [first, ...others] = new Set(rows.map(({ database }) => database.traits.words[of]));
-    return first === undefined || others.length > 0 ? words[of] : capitalised(first);
+  /** Returns a column's heading: the product's own term if all databases use the same, otherwise a generic one. */
+  function getHeading(column: 'leader' | 'term'): string {
+    const [first, ...others] = new Set(rows.map(({ database }) => database.traits.words[column]));
+    return first === undefined || others.length > 0 ? words[column] : capitalised(first);
   }
   const hasIndex = $derived(rows.some(({ replica }) => replica.index !== null));
 </script>
@@ -31,10 +35,10 @@
   <thead>
     <tr>
       <th scope="col">{words.database}</th><th scope="col">{words.role}</th>
-      {#if hasTerm}<th scope="col" class="n">{heading('term')}</th>{:else if withId}<th scope="col" class="n">
+      {#if hasTerm}<th scope="col" class="n">{getHeading('term')}</th>{:else if withId}<th scope="col" class="n">
           {withId.database.traits.words.id}
         </th>{/if}
-      {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{heading('leader')}</th>
+      {#if hasIndex}<th scope="col" class="n">{words.index}</th>{/if}<th scope="col">{getHeading('leader')}</th>
     </tr>
   </thead>
   <tbody>

@@ -4,8 +4,9 @@
   import Rows from './rows.svelte';
   import Section from './section.svelte';
 
+  /** The side panel's list of replication links, with their mode and lag. A click selects a link. */
   interface Props {
-    /** Only lists the links of this node. */
+    /** Lists only the links of this node. */
     node?: string;
   }
   let { node }: Props = $props();

@@ -2,9 +2,9 @@
   interface Row {
     readonly key: string;
     readonly title: string;
-    /** Beside the title, e.g. an address. */
+    /** Monospaced text beside the title, e.g. an address. */
     readonly code?: string;
-    /** At the right, e.g. a state. */
+    /** Text at the right, e.g. a state. */
     readonly note: string;
     readonly isDown?: boolean;
   }
@@ -15,7 +15,7 @@
   let { rows, onSelect }: Props = $props();
 </script>
 
-<!-- A list of things that can be selected. -->
+<!-- A list in the side panel whose rows select something, such as a node, a tunnel or a link. -->
 <ul>
   {#each rows as { key, title, code, note, isDown } (key)}
     <li>

@@ -3,19 +3,20 @@
   import type { Snippet } from 'svelte';
   import Icon from '../../parts/icon.svelte';
 
+  /** A titled section of the side panel, which can be collapsible. */
   interface Props {
     title: string;
-    /** At the right of the title: the source or age of the content. */
+    /** A note at the right of the title, such as the source or the age of the content. */
     note?: Snippet | string;
-    /** Set if the content may be outdated. The note says from when it is. */
+    /** Marks the content as possibly outdated. The note then says when it was observed. */
     old?: boolean;
-    /** Set for details that few users need: only the title is shown until the user opens it. */
+    /** If set, makes the section collapsible, and `true` collapses it at first. */
     folded?: boolean;
     children: Snippet;
   }
   let { title, note, old = false, folded, children }: Props = $props();
 
-  /** Apart from `isOpen`, so that the user's choice holds until this changes. */
+  /** Derived separately from `isOpen`, so that the user's choice is reset only when this value changes. */
   const beginsOpen = $derived(folded === false);
   let isOpen = $derived(beginsOpen);
 </script>

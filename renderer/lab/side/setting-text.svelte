@@ -1,9 +1,10 @@
 <script lang="ts">
   import CopyButton from '../../parts/copy-button.svelte';
 
+  /** A multi-line setting in the side panel's Settings section, collapsed at first and with a copy button. */
   interface Props {
     title: string;
-    /** The lines of the setting, e.g. a preseed. */
+    /** The setting's value, e.g. a preseed file. */
     text: string;
   }
   let { title, text }: Props = $props();

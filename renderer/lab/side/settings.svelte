@@ -8,6 +8,7 @@
   import Section from './section.svelte';
   import SettingText from './setting-text.svelte';
 
+  /** The side panel's section with the settings that the lab was deployed with. */
   interface Props {
     view: LabView;
     made: Made;
@@ -27,13 +28,13 @@
     { name: words.memory, value: words.memoryEach(view.request.memoryMiB), plain: true },
     ...Object.entries(view.request.settings).flatMap(([key, value]) => {
       const parameter = parameters.find((one) => one.key === key);
-      return isShown(parameter, value) ? [factOf(key, parameter, value)] : [];
+      return isShown(parameter, value) ? [toFact(key, parameter, value)] : [];
     }),
     ...(view.createdAt === null
       ? []
       : [{ name: words.made, value: words.madeAt(view.createdAt, lab.now), plain: true }]),
   ]);
-  /** Long texts, except those that are also among the files of the lab. */
+  /** The multi-line settings, except those that are also listed among the lab's files. */
   const texts = $derived(
     parameters.flatMap((one) => {
       const value = view.request.settings[one.key];
@@ -43,13 +44,16 @@
     }),
   );
 
-  /** Leaves out rare settings with their default, empty texts, and long texts. */
+  /**
+   * Whether a setting is listed as a fact. Rarely used settings at their default, empty texts and multi-line texts are
+   * not.
+   */
   function isShown(parameter: Parameter | undefined, value: Setting): boolean {
     if (parameter?.rare === true && value === parameter.default) return false;
     return !(parameter?.type === 'text' && (value === '' || parameter.lines === true));
   }
 
-  function factOf(key: string, parameter: Parameter | undefined, value: Setting): Fact {
+  function toFact(key: string, parameter: Parameter | undefined, value: Setting): Fact {
     const unit = parameter?.type === 'integer' && parameter.unit !== '' ? ` ${parameter.unit}` : '';
     const text = typeof value === 'boolean' ? (value ? words.yes : words.no) : String(value);
     return { name: parameter?.title ?? key, value: `${text}${unit}`, plain: true };

@@ -15,6 +15,10 @@
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
 
+  /**
+   * The side panel for a selected database: which leader each node reports, the quorum or the replication, the client
+   * check, and how to connect.
+   */
   interface Props {
     view: LabView;
     database: DatabaseView;
@@ -24,11 +28,11 @@
   const lab = getLab();
   const words = labWords.side;
   const quorum = $derived(quorumOf(database));
-  const votes = $derived.by((): readonly Fact[] => [
+  const quorumFacts = $derived.by((): readonly Fact[] => [
     { name: words.voters, value: [...quorum.members].sort().join(', ') || words.unknown, plain: true },
     { name: words.answer, value: [...quorum.voting].sort().join(', ') || words.nobody, plain: true },
     { name: words.needed, value: quorum.needed === 0 ? words.unknown : String(quorum.needed), plain: true },
-    // If replicas respond without a term, the product has no terms.
+    // Omit the term if replicas respond without one, because the product then has no terms.
     ...(quorum.term === null && database.replicas.some(({ answers }) => answers)
       ? []
       : [
@@ -43,22 +47,22 @@
       : [{ name: words.electionTimer, value: words.ms(database.electionTimer), plain: true }]),
   ]);
   const sync = labWords.sync;
-  const activity = $derived.by((): readonly Fact[] => [
+  const roleFacts = $derived.by((): readonly Fact[] => [
     { name: capitalised(database.traits.words.leader), value: quorum.leaders.join(', ') || words.nobody, plain: true },
     { name: sync.backups, value: followers(database).join(', ') || words.nobody, plain: true },
     { name: sync.promotion, value: promotedBy(database), plain: true },
   ]);
-  const replication = $derived.by((): readonly Fact[] =>
+  const replicationFacts = $derived.by((): readonly Fact[] =>
     database.replicas.flatMap((replica) => {
       const following = followingOf(replica, database);
       if (following === null || replica.sync === undefined) return [];
       const { from, node, exclude } = replica.sync;
       const behind = behindWords(replica.sync);
-      const rows = behind === null ? sync.lagNotMeasured : sync.behindWords(behind);
+      const lagText = behind === null ? sync.lagNotMeasured : sync.behindWords(behind);
       const syncText =
-        following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, rows);
-      const without = exclude.length === 0 ? '' : `; ${sync.without(exclude.join(', '))}`;
-      return [{ name: replica.node, value: `${syncText}${without}`, plain: true }];
+        following.state === 'outOfSync' ? sync.outOfSync(following.why) : sync.follows(node ?? from, lagText);
+      const exclusions = exclude.length === 0 ? '' : `; ${sync.without(exclude.join(', '))}`;
+      return [{ name: replica.node, value: `${syncText}${exclusions}`, plain: true }];
     }),
   );
 </script>
@@ -68,10 +72,10 @@
   <Matrix databases={[database]} />
 </Section>
 {#if quorum.votes}
-  <Section title={words.votes}><Facts facts={votes} /></Section>
+  <Section title={words.votes}><Facts facts={quorumFacts} /></Section>
 {:else}
   <Section title={sync.title} note={database.traits.lagSource ?? ''}>
-    <Facts facts={[...activity, ...replication]} />
+    <Facts facts={[...roleFacts, ...replicationFacts]} />
   </Section>
 {/if}
 {#if database.clientCheck !== undefined}

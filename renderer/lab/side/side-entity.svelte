@@ -9,6 +9,10 @@
   import Section from './section.svelte';
   import TryCommands from './try-commands.svelte';
 
+  /**
+   * The side panel for a selected object of the product, such as an instance: its details, its nodes, and a command
+   * that inspects it.
+   */
   interface Props {
     entities: EntitiesView;
     entity: EntityView;
@@ -25,15 +29,18 @@
     ...(entity.state === null ? [] : [{ name: labWords.side.state, value: entity.state, plain: true }]),
     ...entity.facts.map(({ label, value }) => ({ name: label, value, plain: true })),
   ]);
-  /** The product may still list an object on a node that has ended. */
-  const places = $derived(
+  /**
+   * The object's nodes. A node's own trouble overrides the object's state, because the product may still list an object
+   * on a node that is down.
+   */
+  const nodeRows = $derived(
     entity.on.map(({ node, state }) => {
       const incident = lab.cards.get(node)?.incident;
-      const silent = lab.cards.get(node)?.state === 'silent' ? labWords.side.unknown : undefined;
-      return { key: node, title: node, note: silent ?? incident?.words ?? state ?? '' };
+      const unresponsiveNote = lab.cards.get(node)?.state === 'silent' ? labWords.side.unknown : undefined;
+      return { key: node, title: node, note: unresponsiveNote ?? incident?.words ?? state ?? '' };
     }),
   );
-  /** Where to type the command: on a node that has the object, if one runs. */
+  /** The node on which to type the command: a running one, preferably with the object. */
   const node = $derived(
     [...entity.on.map((one) => one.node), ...lab.cards.keys()].find((name) => lab.cards.get(name)?.state === 'running'),
   );
@@ -47,8 +54,8 @@
   <Facts {facts} />
 </Section>
 <Section title={labWords.side.nodes} old={lastKnown !== null}>
-  <Rows rows={places} onSelect={(name) => lab.selectNode(name)} />
-  {#if places.length === 0}<p class="sub">{words.onNone}</p>{/if}
+  <Rows rows={nodeRows} onSelect={(name) => lab.selectNode(name)} />
+  {#if nodeRows.length === 0}<p class="sub">{words.onNone}</p>{/if}
 </Section>
 {#if entity.command !== undefined && node !== undefined && lab.past.shown === null}
   <TryCommands {node} commands={[entity.command]} {onTry} />

@@ -25,6 +25,10 @@
   import Tunnels from './tunnels.svelte';
   import Unformed from './unformed.svelte';
 
+  /**
+   * The side panel for the lab as a whole: its state, faulty links, members, replication, objects, networks, files and
+   * settings. It also offers to finish an incomplete deploy.
+   */
   interface Props {
     view: LabView;
     tasks: NodeTasks;
@@ -36,8 +40,8 @@
 
   const lab = getLab();
   const words = labWords.lab;
-  const isFree = $derived(view.runId === null && !isChangedElsewhere(view) && lab.past.shown === null);
-  const canRemove = $derived(lab.recipe?.canResize === true && isFree);
+  const isIdle = $derived(view.runId === null && !isChangedElsewhere(view) && lab.past.shown === null);
+  const canRemove = $derived(lab.recipe?.canResize === true && isIdle);
   const nodes = $derived(
     [...lab.cards.values()].map(({ name, address, incident }) => ({
       key: name,
@@ -63,7 +67,7 @@
   note={isUnformed(view) ? words.unformed : words.state[view.state]}
   onClose={() => lab.selectWhole(false)}
 >
-  {#if view.state === 'incomplete' && isFree && !made.asks}
+  {#if view.state === 'incomplete' && isIdle && !made.asks}
     <div class="actions"><Button kind="primary" small onclick={() => onFinish()}>{words.finish}</Button></div>
   {/if}
   {#if lab.recipeNotes.problem !== undefined}
@@ -73,7 +77,7 @@
 
 <BadLinks />
 {#if isUnformed(view)}<Unformed />{/if}
-{#if lab.past.shown === null}<FollowUps {made} onContinue={isFree ? onFinish : null} />{/if}
+{#if lab.past.shown === null}<FollowUps {made} onContinue={isIdle ? onFinish : null} />{/if}
 
 {#if view.members.length > 0}
   <Section title={words.members} note={view.members[0]?.source ?? ''}>

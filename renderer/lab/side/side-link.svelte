@@ -8,6 +8,10 @@
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
 
+  /**
+   * The side panel for a selected tunnel: its type, state and underlay addresses, and the form that injects a fault
+   * between its ends.
+   */
   interface Props {
     view: LabView;
     link: TunnelView;
@@ -16,7 +20,7 @@
 
   const lab = getLab();
   const words = labWords.side;
-  function addressOf(name: string): string {
+  function getUnderlayAddress(name: string): string {
     const underlay = view.networks.find((one) => one.role === 'underlay')?.name;
     const node = view.nodes.find((one) => one.name === name);
     return node?.addresses.find((one) => one.network === underlay)?.address ?? '';
@@ -29,8 +33,8 @@
     facts={[
       { name: words.type, value: link.type, plain: true },
       { name: words.state, value: link.state, plain: true },
-      { name: link.from, value: addressOf(link.from) },
-      { name: link.to, value: addressOf(link.to) },
+      { name: link.from, value: getUnderlayAddress(link.from) },
+      { name: link.to, value: getUnderlayAddress(link.to) },
     ]}
   />
   <p class="sub">{words.link[link.state]}</p>

@@ -19,6 +19,10 @@
   import Section from './section.svelte';
   import TryCommands from './try-commands.svelte';
 
+  /**
+   * The side panel for a selected node: its actions, links, replicas, services, membership, objects and container, and
+   * commands to try in its shell.
+   */
   interface Props {
     node: NodeView;
     tasks: NodeTasks;
@@ -34,24 +38,24 @@
   const lab = getLab();
   const words = labWords.node;
   const rows = $derived(lab.view === null ? [] : replicaRows(lab.view, node.name));
-  const chosen = $derived(
+  const chosenRow = $derived(
     rows.find((row) => row.database.id === lab.database) ?? rows.find((row) => row.replica.kind !== 'none'),
   );
   const member = $derived(
     lab.view?.members.find(({ name, facts, message }) => name === node.name && (facts ?? message) !== undefined),
   );
   const services = $derived(lab.view === null ? [] : serviceFacts(lab.view, node, rows));
-  const own = $derived(
+  const consoleCommands = $derived(
     node.auxiliary === undefined ? lab.recipe?.console : lab.recipe?.auxiliaryConsole?.[node.auxiliary],
   );
   const container = $derived(containerFacts(lab.name, node));
-  const commands = $derived(node.state === 'running' && lab.past.shown === null ? (own ?? []) : []);
-  const given = $derived(made.documents.filter((one) => one.node === node.name));
-  // If a replica does not respond, its facts are from its last response.
+  const commands = $derived(node.state === 'running' && lab.past.shown === null ? (consoleCommands ?? []) : []);
+  const nodeDocuments = $derived(made.documents.filter((one) => one.node === node.name));
+  // If the replica is unresponsive, its facts come from its last response, and this note says when that was.
   const lastKnown = $derived(
-    chosen === undefined || chosen.replica.answers || chosen.replica.observedAt === null
+    chosenRow === undefined || chosenRow.replica.answers || chosenRow.replica.observedAt === null
       ? null
-      : labWords.past.lastKnown(chosen.replica.observedAt, before(lab.cards.get(node.name))),
+      : labWords.past.lastKnown(chosenRow.replica.observedAt, before(lab.cards.get(node.name))),
   );
 </script>
 
@@ -61,22 +65,22 @@
 
 {#if rows.length > 0}
   <Section title={words.replicas}>
-    <Replicas node={node.name} {rows} chosen={chosen?.database.id} />
+    <Replicas node={node.name} {rows} chosen={chosenRow?.database.id} />
   </Section>
 {/if}
 
 <ReplicationLinks node={node.name} />
 
-{#if chosen !== undefined}
-  <Section title={words.on(chosen.database.short, node.name)} old={lastKnown !== null}>
-    {#snippet note()}{#if lastKnown !== null}{lastKnown}{:else}<Age at={chosen.replica.observedAt} />{/if}{/snippet}
-    {#if chosen.replica.kind === 'none'}
+{#if chosenRow !== undefined}
+  <Section title={words.on(chosenRow.database.short, node.name)} old={lastKnown !== null}>
+    {#snippet note()}{#if lastKnown !== null}{lastKnown}{:else}<Age at={chosenRow.replica.observedAt} />{/if}{/snippet}
+    {#if chosenRow.replica.kind === 'none'}
       <p class="sub">{words.noCopy(node.name)}</p>
-    {:else if chosen.replica.observedAt === null && !chosen.replica.answers}
-      <p class="sub">{(chosen.replica.asking ? words.asking : words.never)(node.name)}</p>
+    {:else if chosenRow.replica.observedAt === null && !chosenRow.replica.answers}
+      <p class="sub">{(chosenRow.replica.asking ? words.asking : words.never)(node.name)}</p>
     {:else}
       {#if lastKnown !== null}<p class="sub after">{labWords.past.noLonger}</p>{/if}
-      {@const facts = replicaFacts(chosen.replica, chosen.database)}
+      {@const facts = replicaFacts(chosenRow.replica, chosenRow.database)}
       <Facts facts={facts.main} more={facts.more} />
     {/if}
   </Section>
@@ -100,7 +104,11 @@
 {#if lab.view?.entities && node.auxiliary !== undefined}<Entities entities={lab.view.entities} kind="backend" />
 {:else if lab.view?.entities}<Entities entities={lab.view.entities} node={node.name} />{/if}
 
-{#if given.length > 0}<Documents title={labWords.made.gave} documents={given} onOpen={onDocument} />{/if}
+{#if nodeDocuments.length > 0}<Documents
+    title={labWords.made.gave}
+    documents={nodeDocuments}
+    onOpen={onDocument}
+  />{/if}
 
 <Section title={words.container}>
   <Facts facts={container.main} more={container.more} />

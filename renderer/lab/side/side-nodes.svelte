@@ -10,6 +10,10 @@
   import PanelHead from './panel-head.svelte';
   import Section from './section.svelte';
 
+  /**
+   * The side panel for several selected nodes. It forecasts what happens if all of them are lost, and offers to
+   * partition them off. For exactly two, it also shows the link between them.
+   */
   interface Props {
     view: LabView;
   }
@@ -22,7 +26,6 @@
   const isLive = $derived(lab.past.shown === null);
 </script>
 
-<!-- Several selected nodes. Two of them also stand for the link between them. -->
 <PanelHead title={words.selected(lab.nodes.length)} close={words.clear} onClose={() => lab.deselect()}>
   <ul>
     {#each lab.nodes as name (name)}<li><button onclick={() => lab.selectNode(name)}>{name}</button></li>{/each}

@@ -11,6 +11,10 @@
   import { streamFacts } from './stream-facts.ts';
   import TryCommands from './try-commands.svelte';
 
+  /**
+   * The side panel for a selected replication link: the state and lag of each database's stream, the form that injects
+   * a fault, and commands to try at both ends.
+   */
   interface Props {
     link: ReplicationLink;
     onTry: (node: string, command: string) => void;
@@ -20,7 +24,7 @@
   const lab = getLab();
   const words = labWords.replication;
   const isPast = $derived(lab.past.shown !== null);
-  const ends = $derived(
+  const commandsByEnd = $derived(
     (
       [
         [link.from, 'source'],
@@ -28,8 +32,8 @@
       ] as const
     ).flatMap(([node, end]) => {
       const commands = link.streams.flatMap(({ database }) => database.linkCommands?.[end] ?? []);
-      const runs = lab.view?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
-      return node === null || isPast || !runs || commands.length === 0 ? [] : [{ node, commands }];
+      const isRunning = lab.view?.nodes.some(({ name, state }) => name === node && state === 'running') === true;
+      return node === null || isPast || !isRunning || commands.length === 0 ? [] : [{ node, commands }];
     }),
   );
 </script>
@@ -59,7 +63,7 @@
   </Section>
 {/each}
 {#if link.from !== null}<LinkPanel from={link.from} to={link.to} />{/if}
-{#each ends as { node, commands } (node)}<TryCommands {node} {commands} {onTry} />{/each}
+{#each commandsByEnd as { node, commands } (node)}<TryCommands {node} {commands} {onTry} />{/each}
 
 <style>
   table {

@@ -16,6 +16,10 @@
   import SideNodes from './side-nodes.svelte';
   import SideReplication from './side-replication.svelte';
 
+  /**
+   * The side panel at the right of the canvas. It shows the details of whatever is selected, or else of the lab as a
+   * whole.
+   */
   interface Props {
     tasks: NodeTasks;
     actions: ActionTasks;
@@ -31,7 +35,7 @@
   const lab = getLab();
   const words = labWords.side;
   const view = $derived(lab.view);
-  const at = $derived(lab.past.shown);
+  const pastAt = $derived(lab.past.shown);
   const node = $derived(view?.nodes.find((one) => one.name === lab.node));
   const database = $derived(view?.databases.find((one) => one.id === lab.database));
   const link = $derived(view?.tunnels.find((one) => tunnelKey(one) === lab.link));
@@ -42,15 +46,17 @@
 </script>
 
 <aside class="side" data-region="side" aria-label={node?.name ?? database?.title ?? words.lab}>
-  {#if at !== null}<p class="then">{(lab.past.why === '' ? labWords.past.asItWas : labWords.past.unseen)(at)}</p>{/if}
+  {#if pastAt !== null}<p class="then">
+      {(lab.past.why === '' ? labWords.past.asItWas : labWords.past.unseen)(pastAt)}
+    </p>{/if}
   {#if view === null}
-    <p class="wait">{at === null ? words.waiting : lab.past.why}</p>
+    <p class="wait">{pastAt === null ? words.waiting : lab.past.why}</p>
   {:else if lab.object !== null}
     {#key lab.object}<ObjectPanel id={lab.object} {actions} {onTry} onBreak={breaks.open} />{/key}
   {:else if node !== undefined}
     <SideNode {node} {tasks} {actions} {made} {breaks} {onOpenShell} {onTry} {onDocument} />
-  {:else if at !== null && lab.node !== null}
-    <p class="wait">{labWords.past.notThere(lab.node, at)}</p>
+  {:else if pastAt !== null && lab.node !== null}
+    <p class="wait">{labWords.past.notThere(lab.node, pastAt)}</p>
   {:else if lab.nodes.length > 1}
     <SideNodes {view} />
   {:else if database !== undefined}

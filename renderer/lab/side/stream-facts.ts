@@ -8,9 +8,9 @@ import type { Fact } from './facts.svelte';
 const words = labWords.replication;
 
 /**
- * What is known about the replication of one database over a link. Nothing that was measured is shown unless the link
- * is up.
- * @param isPast the recorder does not keep a lag
+ * Lists what is known about one database's replication stream, for the side panel. Measurements are shown only while
+ * the stream is up.
+ * @param isPast whether the view is a past one, for which the flight recorder stores no lag
  */
 export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {
   const { database, replica, sync, state, why } = stream;
@@ -21,28 +21,33 @@ export function streamFacts(stream: Stream, isPast: boolean): readonly Fact[] {
   const terms = [source, replica].flatMap((one) =>
     one?.answers === true && one.term !== null ? `${String(one.term)} on ${one.node}` : [],
   );
-  const copies = database.replicas.filter((one) => one !== replica && one.answers && one.sync?.node === replica.node);
-  const passesOn = isUp && sync.cascades === true && copies.length > 0;
+  const downstream = database.replicas.filter(
+    (one) => one !== replica && one.answers && one.sync?.node === replica.node,
+  );
+  const isCascading = isUp && sync.cascades === true && downstream.length > 0;
   const lag = behindWords(sync) ?? (isPast ? words.notRecorded : labWords.sync.notMeasured);
   return [
     ...fact(words.state, why === '' ? words.states[state] : `${words.states[state]}: ${why}`),
-    ...fact(words.mode, sync.mode === undefined ? undefined : isUp ? modeOf(stream, sync.mode) : words.was(sync.mode)),
+    ...fact(
+      words.mode,
+      sync.mode === undefined ? undefined : isUp ? describeMode(stream, sync.mode) : words.was(sync.mode),
+    ),
     ...fact(labWords.sync.behind, isUp ? lag : undefined),
     ...fact(words.amongCopies, replica.answers && sync.lacks !== undefined ? words.rank(sync.lacks) : undefined),
     ...fact(words.replay, replica.answers && sync.paused === true ? words.paused : undefined),
     ...fact(labWords.replica.status, replica.answers ? replica.impaired?.message : undefined),
     ...fact(capitalised(database.traits.words.term), [...new Set(terms)].join(', ')),
-    ...fact(words.cascade, passesOn ? words.passesOn(listed(copies.map(({ node }) => node))) : undefined),
+    ...fact(words.cascade, isCascading ? words.passesOn(listed(downstream.map(({ node }) => node))) : undefined),
     { name: labWords.sync.from, value: sync.from },
     ...(sync.exclude.length === 0 ? [] : [{ name: labWords.sync.exclude, value: sync.exclude.join(', ') }]),
   ];
 }
 
-function modeOf({ database, replica: { node }, sync }: Stream, mode: string): string {
+function describeMode({ database, replica: { node }, sync }: Stream, mode: string): string {
   if (sync.synchronous !== true) return `${mode}: ${words.commits.not(node)}`;
-  const isAlone = !database.replicas.some(
+  const isOnlySynchronous = !database.replicas.some(
     (one) => one.node !== node && one.sync?.node === sync.node && one.sync.synchronous === true,
   );
-  const isNeeded = isAlone || database.commitsNeed?.includes(node) === true;
+  const isNeeded = isOnlySynchronous || database.commitsNeed?.includes(node) === true;
   return `${mode}: ${(isNeeded ? words.commits.needed : words.commits.group)(node)}`;
 }

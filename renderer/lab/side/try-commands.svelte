@@ -5,6 +5,7 @@
   import { labWords } from '../words.ts';
   import Section from './section.svelte';
 
+  /** The side panel's list of suggested commands. A click types one into a node's shell, without running it. */
   interface Props {
     node: string;
     commands: readonly string[];

@@ -8,6 +8,9 @@
   import Rows from './rows.svelte';
   import Section from './section.svelte';
 
+  /**
+   * The side panel's list of the lab's tunnels. If some are not up, it lists only those until the user asks for all.
+   */
   interface Props {
     tunnels: readonly TunnelView[];
   }
@@ -15,15 +18,15 @@
 
   const lab = getLab();
   const words = labWords.lab;
-  /** A large lab has more than a thousand tunnels. */
-  const most = 24;
-  const bad = $derived(tunnels.filter(({ state }) => state !== 'up'));
-  /** The keyboard has no other way to a tunnel. */
+  /** The most tunnels listed at first. A large lab has more than a thousand. */
+  const maxRows = 24;
+  const notUp = $derived(tunnels.filter(({ state }) => state !== 'up'));
+  /** Whether all tunnels are listed. This is the only way to select any tunnel with the keyboard. */
   let showsAll = $state(false);
   const shown = $derived(
     showsAll
-      ? [...bad, ...tunnels.filter(({ state }) => state === 'up')]
-      : (bad.length > 0 ? bad : tunnels).slice(0, most),
+      ? [...notUp, ...tunnels.filter(({ state }) => state === 'up')]
+      : (notUp.length > 0 ? notUp : tunnels).slice(0, maxRows),
   );
   const rows = $derived(
     shown.map((tunnel) => ({
@@ -37,8 +40,8 @@
 
 <Section
   title={words.tunnels}
-  note={labWords.node.service.tunnels(tunnels.length - bad.length, tunnels.length)}
-  folded={bad.length === 0}
+  note={labWords.node.service.tunnels(tunnels.length - notUp.length, tunnels.length)}
+  folded={notUp.length === 0}
 >
   <Rows {rows} onSelect={(key) => lab.selectLink(key)} />
   {#if showsAll || shown.length < tunnels.length}

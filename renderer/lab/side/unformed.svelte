@@ -4,9 +4,11 @@
   import { labWords } from '../words.ts';
   import Unbroken from '../../parts/unbroken.svelte';
 
+  // A note in the lab's side panel that no cluster has been formed, either on request or because the deploy is
+  // unfinished.
   const lab = getLab();
   const words = labWords.entities;
-  const isAsked = $derived(lab.view?.state !== 'incomplete');
+  const isIntended = $derived(lab.view?.state !== 'incomplete');
   /** The product's command that creates a cluster. */
   const command = $derived(lab.recipe?.console.find((line) => / init\b/.test(line)));
 </script>
@@ -15,8 +17,8 @@
   <Mark kind="todo" />
   <p>
     <b>{words.unformed}</b>
-    {isAsked ? words.unformedText : words.unfinished}
-    {#if isAsked && command !== undefined}{words.unformedTry} <code><Unbroken text={command} /></code>.{/if}
+    {isIntended ? words.unformedText : words.unfinished}
+    {#if isIntended && command !== undefined}{words.unformedTry} <code><Unbroken text={command} /></code>.{/if}
   </p>
 </div>
 

@@ -6,6 +6,10 @@
   import Unbroken from '../../parts/unbroken.svelte';
   import { labWords } from '../words.ts';
 
+  /**
+   * One database in the strip above the canvas: a meter of its votes or a glyph for its primary, its name, and a short
+   * status. A click selects the database.
+   */
   interface Props {
     cell: StripCell;
   }
@@ -20,8 +24,8 @@
       ?.replicas.every(({ answers, kind }) => answers && kind === 'none') === true,
   );
 
-  /** Shown instead of the meter if nobody votes, or if the voters are unknown. */
-  const copies = $derived.by(() => {
+  /** The glyph that replaces the meter if the database has no voters, or if they are unknown. */
+  const glyphKind = $derived.by(() => {
     if (isEmpty) return 'none';
     if (cell.quorum.leaders.length > 0) return 'active';
     return cell.quorum.state === 'unknown' ? 'unknown' : 'standby';
@@ -33,9 +37,12 @@
     if (cell.traits.leaderless === true && cell.quorum.state !== 'unknown') return words.leaderless;
     return cell.quorum.asking ? words.askingFor : words.noResponse;
   });
-  /** The meter shows that there are enough votes, so the words are left for the leader. */
+  /**
+   * Whether the visible text names the leader. It does if there is a quorum, which the meter already shows. The other
+   * text is then only for screen readers.
+   */
   const isAboutLeader = $derived(cell.quorum.votes && cell.quorum.state !== 'lost' && cell.leader !== '');
-  const [said, implied] = $derived(isAboutLeader ? [leader, cell.words] : [cell.words, leader]);
+  const [visibleText, hiddenText] = $derived(isAboutLeader ? [leader, cell.words] : [cell.words, leader]);
 </script>
 
 <button
@@ -54,12 +61,12 @@
       tone={cell.ground === 'danger' ? 'danger' : cell.quorum.state === 'unknown' ? 'dimmed' : 'plain'}
     />
   {:else}
-    <span class="copies"><Glyph kind={copies} size={28} /></span>
+    <span class="copies"><Glyph kind={glyphKind} size={28} /></span>
   {/if}
   <span class="words">
     <b>{cell.title}</b>
-    <span class="said"><Unbroken text={said} /></span>
-    <span class="unseen">{implied}</span>
+    <span class="said"><Unbroken text={visibleText} /></span>
+    <span class="unseen">{hiddenText}</span>
   </span>
 </button>
 

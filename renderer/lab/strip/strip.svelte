@@ -10,17 +10,22 @@
   import Cell from './cell.svelte';
   import Verdict from './verdict.svelte';
 
+  /**
+   * The strip at the top of the lab screen: the headline, and a cell for each database (with more than four, only the
+   * three worst). It also announces changes of the headline to screen readers.
+   */
   interface Props {
-    /** Progress of a deploy, e.g. `Step 3 of 11`, which is the verdict until a database has formed. */
+    /** The progress of a deploy, e.g. `Step 3 of 11`. It replaces the headline until a database has formed. */
     step?: string;
-    /** At the right end. */
+    /** Content at the right end. */
     children?: Snippet;
   }
   let { step, children }: Props = $props();
 
   const lab = getLab();
   const view = $derived(lab.view);
-  // Only an election shows a running time. Otherwise the text only changes with the view.
+  // Only an election shows a running time, so read the clock only then. Otherwise the headline changes only with the
+  // view.
   const electing = $derived(view?.databases.some((database) => database.leaderlessSince !== undefined) === true);
   const verdict = $derived.by((): LabVerdict | null => {
     const current = view === null ? null : verdictOf(view, electing ? lab.nowFine : view.at);
@@ -31,14 +36,14 @@
   const isPast = $derived(lab.past.shown !== null);
 
   const rank = { danger: 0, warn: 1, none: 2 } as const;
-  const shown = $derived.by((): readonly StripCell[] => {
+  const shownCells = $derived.by((): readonly StripCell[] => {
     const cells = verdict?.cells ?? [];
     if (cells.length <= 4) return cells;
     const worst = [...cells].sort((a, b) => rank[a.ground] - rank[b.ground]).slice(0, 3);
     return cells.filter((cell) => worst.includes(cell));
   });
-  const hidden = $derived((verdict?.cells ?? []).filter((cell) => !shown.includes(cell)));
-  const hiddenBad = $derived(hidden.filter((cell) => cell.ground !== 'none').length);
+  const hiddenCells = $derived((verdict?.cells ?? []).filter((cell) => !shownCells.includes(cell)));
+  const hiddenProblemCount = $derived(hiddenCells.filter((cell) => cell.ground !== 'none').length);
   // Past views are not announced.
   const announced = $derived(isPast ? null : verdict);
 </script>
@@ -51,8 +56,8 @@
 >
   <Verdict {verdict} />
   <div class="cells">
-    {#each shown as cell (cell.id)}<Cell {cell} />{/each}
-    {#if hidden.length > 0}<p class="more">{labWords.strip.more(hidden.length, hiddenBad)}</p>{/if}
+    {#each shownCells as cell (cell.id)}<Cell {cell} />{/each}
+    {#if hiddenCells.length > 0}<p class="more">{labWords.strip.more(hiddenCells.length, hiddenProblemCount)}</p>{/if}
   </div>
   {@render children?.()}
   <p class="unseen" aria-live="polite">{announced === null || announced.ground === 'danger' ? '' : announced.text}</p>

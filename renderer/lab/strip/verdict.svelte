@@ -8,43 +8,47 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
+  /**
+   * The headline at the left of the strip, which says how many nodes the lab can lose or what is wrong, with a line of
+   * detail.
+   */
   interface Props {
-    /** Null before the first view, and for a time that was not recorded. */
+    /** The headline. Null before the first view arrives, and for a time that was not recorded. */
     verdict: Verdict | null;
   }
   let { verdict }: Props = $props();
 
   const lab = getLab();
   const words = labWords.strip;
-  const at = $derived(lab.past.shown);
-  const mark = $derived(verdict?.mark ?? (at === null ? 'run' : 'todo'));
-  const title = $derived(verdict?.text ?? (at === null ? words.firstAnswer : labWords.past.notRecorded));
-  const ground = $derived(verdict === null ? 'none' : severityOf(verdict));
+  const pastAt = $derived(lab.past.shown);
+  const mark = $derived(verdict?.mark ?? (pastAt === null ? 'run' : 'todo'));
+  const title = $derived(verdict?.text ?? (pastAt === null ? words.firstAnswer : labWords.past.notRecorded));
+  const severity = $derived(verdict === null ? 'none' : severityOf(verdict));
   const detail = $derived.by(() => {
     const view = lab.view;
-    if (verdict === null || view === null) return at === null ? words.asking : lab.past.why;
+    if (verdict === null || view === null) return pastAt === null ? words.asking : lab.past.why;
     if (verdict.detail !== '') return verdict.detail;
     const members = view.nodes.filter(({ outside }) => outside !== true);
     return words.answering(members.filter((node) => node.answers.answers).length, members.length);
   });
-  const where = $derived(
+  const databasesNote = $derived(
     verdict === null || verdict.detail !== '' || verdict.cells.length < 2
       ? ''
       : words.inDatabases(verdict.cells.length),
   );
-  // A narrow strip has no room for the time and the number of nodes. The time is more important.
-  const isShort = $derived(at !== null && verdict !== null && verdict.detail === '');
-  const first = $derived(at === null || verdict === null ? '' : labWords.past.at(at));
+  // In a past view, a narrow strip has no room for both the time and the number of nodes, so it keeps the time.
+  const isShort = $derived(pastAt !== null && verdict !== null && verdict.detail === '');
+  const timePrefix = $derived(pastAt === null || verdict === null ? '' : labWords.past.at(pastAt));
 </script>
 
-<div data-verdict class="verdict {ground}" class:long={title.length > 30}>
-  <span class="mark {mark}"><Mark kind={mark} size={ground === 'none' ? 20 : 28} /></span>
+<div data-verdict class="verdict {severity}" class:long={title.length > 30}>
+  <span class="mark {mark}"><Mark kind={mark} size={severity === 'none' ? 20 : 28} /></span>
   <div class="grow">
     <h1><Unbroken text={title} /></h1>
     <p class="sub t12">
-      {first}{#if isShort}<span class="far">: {detail}{where}</span>
-      {:else if first !== ''}: <Unbroken text={detail} />
-      {:else}<Unbroken text={detail} /><span class="far">{where}</span>{/if}
+      {timePrefix}{#if isShort}<span class="far">: {detail}{databasesNote}</span>
+      {:else if timePrefix !== ''}: <Unbroken text={detail} />
+      {:else}<Unbroken text={detail} /><span class="far">{databasesNote}</span>{/if}
     </p>
     {#if lab.recipe?.version !== undefined && isOwn(lab.recipe)}
       <p class="sub t11 test"><TestLine version={lab.recipe.version} /></p>

@@ -12,6 +12,7 @@
   import TestFrame from './test-frame.svelte';
   import type { AskedTest, TestState } from './test-state.svelte.ts';
 
+  /** The test sheet's form for a drill. The user picks a fault and a node, and sees the plan and a forecast. */
   interface Props {
     view: LabView;
     asked: AskedTest;
@@ -24,11 +25,11 @@
   const { test, break: breaks } = labWords;
   const words = test.drill;
   const { database } = $derived(drills);
-  const leader = () => (database === undefined ? null : quorumOf(database).leader);
+  const getLeader = () => (database === undefined ? null : quorumOf(database).leader);
 
   let fault = $state(untrack(() => asked.fault ?? 'kill'));
-  /** By name, so that the drill is the one of the forecast even if another node leads by then. */
-  let chosen = $state(untrack(() => (asked.fault === undefined ? lab.node : null) ?? leader()));
+  /** The target, resolved to a node name, so that the drill matches the forecast even if another node leads by then. */
+  let chosen = $state(untrack(() => (asked.fault === undefined ? lab.node : null) ?? getLeader()));
   let restore = $state(true);
   const nodes = $derived(view.nodes.map(({ name }) => name).filter((name) => drills.can(fault, name)));
   const node = $derived(nodes.find((name) => name === chosen) ?? nodes[0]);

@@ -20,6 +20,10 @@
   import TestFrame from './test-frame.svelte';
   import type { AskedTest, TestState } from './test-state.svelte.ts';
 
+  /**
+   * The test sheet's form for an experiment. The user picks a shipped experiment, a random one from a seed, or a file,
+   * and sees its plan and a forecast.
+   */
   interface Props {
     view: LabView;
     asked: AskedTest;
@@ -30,22 +34,25 @@
   const { name: lab, client } = getLab();
   const { test } = labWords;
   const words = test.experiment;
-  /** Short, so that it is easy to pass on. */
-  const newSeed = () => Math.floor(Math.random() * 100_000);
-  /** It answers the sheet's question best. */
-  const usual = 'split-brain';
+  /** Draws a seed that is short enough to pass on easily. */
+  const drawSeed = () => Math.floor(Math.random() * 100_000);
+  /** The shipped experiment that is listed first, because it best answers the test sheet's question. */
+  const defaultExperiment = 'split-brain';
 
   const shipped = latestAnswer(() => client.call('experiment.list', { lab }));
-  const reading = new OwnFailure();
+  const fileFailure = new OwnFailure();
   let picked = $state.raw<{ readonly shipped: string } | 'seed' | 'file' | null>(
     untrack(() => (asked.seed === undefined ? null : 'seed')),
   );
-  let seed = $state<number | null>(untrack(() => asked.seed ?? newSeed()));
+  let seed = $state<number | null>(untrack(() => asked.seed ?? drawSeed()));
   let file = $state.raw<{ readonly content: string; readonly fileName: string } | null>(null);
-  /** The source that the user has allowed to erase data, so that another one begins without. */
-  let forced = $state.raw<ExperimentSource | null>(null);
+  /** The source for which the user has allowed erasing data. Choosing another source resets that permission. */
+  let forcedSource = $state.raw<ExperimentSource | null>(null);
 
-  const cards = $derived(shipped.value?.toSorted((a, b) => Number(b.name === usual) - Number(a.name === usual)) ?? []);
+  const cards = $derived(
+    shipped.value?.toSorted((a, b) => Number(b.name === defaultExperiment) - Number(a.name === defaultExperiment)) ??
+      [],
+  );
   const chosen = $derived.by(() => {
     if (picked !== null || shipped.value === null) return picked;
     const first = cards.find(({ name }) => name === asked.shipped) ?? cards[0];
@@ -56,20 +63,20 @@
     return seed !== null && Number.isInteger(seed) && seed >= 0 && seed <= maxSeed ? { seed } : null;
   });
   const preview = latestAnswer(() => (source === null ? null : client.call('experiment.preview', { lab, source })));
-  const force = $derived(source !== null && forced === source);
-  const error = $derived((chosen === 'file' ? reading.error : null) ?? preview.error ?? shipped.error);
+  const force = $derived(source !== null && forcedSource === source);
+  const error = $derived((chosen === 'file' ? fileFailure.error : null) ?? preview.error ?? shipped.error);
   const command = $derived.by(() => {
     if (source === null || preview.value?.problems.length !== 0) return null;
-    const which =
+    const sourceArguments =
       'seed' in source
         ? ['--seed', String(source.seed)]
         : ['shipped' in source ? source.shipped : `./${source.fileName}`];
-    return ['experiment', lab, ...which, ...(force ? ['--force'] : [])];
+    return ['experiment', lab, ...sourceArguments, ...(force ? ['--force'] : [])];
   });
 
-  const already = $derived(alreadyFailing(view));
+  const existingOutage = $derived(alreadyFailing(view));
 
-  function forecastOf(fault: FirstFault): string {
+  function describeForecast(fault: FirstFault): string {
     const sentences = 'lost' in fault ? forecast(view, fault.lost) : linkForecast(view, fault.links, fault.how);
     return (sentences.length === 0 ? [labWords.break.noVote] : sentences).map((one) => `${one}.`).join(' ');
   }
@@ -102,7 +109,7 @@
       <Choice group="experiment" title={words.seed} checked={chosen === 'seed'} onChoose={() => (picked = 'seed')}>
         <div class="row">
           <input type="number" min="0" max={maxSeed} aria-label={words.seedField} bind:value={seed} />
-          <Button small onclick={() => (seed = newSeed())}>{words.draw}</Button>
+          <Button small onclick={() => (seed = drawSeed())}>{words.draw}</Button>
         </div>
       </Choice>
       <Choice
@@ -112,7 +119,7 @@
         checked={chosen === 'file'}
         onChoose={() => (picked = 'file')}
       >
-        <Button small onclick={() => void reading.attempt(readFile())}>{words.choose}</Button>
+        <Button small onclick={() => void fileFailure.attempt(readFile())}>{words.choose}</Button>
       </Choice>
     </div>
   {/snippet}
@@ -126,19 +133,19 @@
         <p class="sub">{description} {words.lasts(waits)}</p>
       </div>
       <dl>
-        {#if already !== null}
+        {#if existingOutage !== null}
           <dt>{test.forecast}</dt>
-          <dd><Unbroken text={already} /></dd>
+          <dd><Unbroken text={existingOutage} /></dd>
         {:else if firstFault !== null}
           <dt>{test.forecast}</dt>
-          <dd><b>{words.first(firstFault.title)}</b> <Unbroken text={forecastOf(firstFault)} /></dd>
+          <dd><b>{words.first(firstFault.title)}</b> <Unbroken text={describeForecast(firstFault)} /></dd>
         {/if}
         <dt>{test.data}</dt>
         <dd>
           {#if !force}<p>{words.data}</p>{/if}
           {#if mayErase}
             <label>
-              <input type="checkbox" checked={force} onchange={() => (forced = force ? null : source)} />
+              <input type="checkbox" checked={force} onchange={() => (forcedSource = force ? null : source)} />
               <span>{words.force}. <span class="sub">{words.forceNote}</span></span>
             </label>
           {/if}

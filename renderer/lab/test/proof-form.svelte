@@ -12,6 +12,10 @@
   import TestFrame from './test-frame.svelte';
   import type { TestState } from './test-state.svelte.ts';
 
+  /**
+   * The test sheet's form for a proof, which tests the headline by breaking each node in turn. It shows the forecast
+   * for each node, and the plan.
+   */
   interface Props {
     view: LabView;
     tests: TestState;
@@ -29,7 +33,7 @@
   {#snippet choices()}
     {#if preview.value !== null}
       <h3>{words.nodes}</h3>
-      <!-- It can be focused, so that the keyboard can scroll many nodes. -->
+      <!-- Focusable, so that a long list can be scrolled with the keyboard. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <ul tabindex="0" aria-label={test.forecast}>
         {#each preview.value.nodes as node (node)}

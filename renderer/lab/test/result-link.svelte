@@ -5,8 +5,9 @@
   import { routeOfResult, storedResultOf } from '../../results/links.ts';
   import { labWords } from '../words.ts';
 
+  /** The button in a finished trial's card that opens its stored result. It is hidden if no result was stored. */
   interface Props {
-    /** A drill, a proof or an experiment. */
+    /** The run of a drill, a proof or an experiment. */
     run: RunView;
   }
   let { run }: Props = $props();

@@ -2,7 +2,10 @@ import type { RunKind } from '../../../shared/model/run.ts';
 import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 
-/** Shows a drill, a proof or an experiment beside the canvas once it has begun. @throws the backend's refusal */
+/**
+ * Waits until a drill, a proof or an experiment has started, and shows its card beside the canvas.
+ * @throws if the backend refuses to start it
+ */
 export async function showTrial(
   shell: Shell,
   lab: LabState,
@@ -14,6 +17,7 @@ export async function showTrial(
   lab.past.live();
   lab.selectWhole(false);
   shell.follow(lab.name, runId, kind);
-  // The user may have begun it in Results, or have left the lab meanwhile.
+  // Switch to the canvas if the trial was started from the lab's Results, but not if the user has left the lab
+  // meanwhile.
   if (route.page === 'lab' && route.lab === lab.name) shell.router.go({ page: 'lab', lab: lab.name });
 }

@@ -11,17 +11,21 @@
   import { labWords } from '../words.ts';
   import type { TestState } from './test-state.svelte.ts';
 
+  /**
+   * The layout that the test sheet's forms share: choices at the left, the plan at the right, and the equivalent
+   * command with the start button below.
+   */
   interface Props {
     tests: TestState;
-    /** The words after `quorate` that start the same test. Null while it cannot be started. */
+    /** The arguments of the `quorate` command that starts the same test. Null while it cannot be started. */
     command: readonly string[] | null;
-    /** Title of the button that starts it. */
+    /** The label of the start button. */
     go: string;
-    /** @throws the backend's refusal */
+    /** Starts the test. @throws if the backend refuses it */
     start: () => Promise<void>;
-    /** Why there is no plan. */
+    /** The error that prevented building a plan. */
     error?: WireError | null;
-    /** At the left: what can be chosen. */
+    /** The controls in the left column. */
     choices: Snippet;
     /** The plan and the forecast. */
     children: Snippet;
@@ -30,13 +34,13 @@
 
   const failure = new OwnFailure();
   let isStarting = $state(false);
-  /** The command that `failure` is about. */
-  let tried = $state('');
+  /** The command that was last tried. `failure` is shown only while the form still describes that command. */
+  let triedLine = $state('');
   const line = $derived(command === null ? '' : shellLine(['quorate', ...command]));
-  const shown = $derived((tried === line ? failure.error : null) ?? error);
+  const shownError = $derived((triedLine === line ? failure.error : null) ?? error);
 
   async function run(): Promise<void> {
-    tried = line;
+    triedLine = line;
     isStarting = true;
     if (await failure.attempt(start())) tests.close();
     isStarting = false;
@@ -45,10 +49,10 @@
 
 <div class="columns">
   <div class="choices">{@render choices()}</div>
-  <!-- It can be focused, so that the keyboard can scroll a long plan. -->
+  <!-- Focusable, so that a long plan can be scrolled with the keyboard. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <section tabindex="0" aria-label={labWords.test.plan}>
-    {#if shown !== null}<Failure error={shown} />
+    {#if shownError !== null}<Failure error={shownError} />
     {:else if tests.obstacle !== null && !isStarting}<p class="sub">{tests.obstacle}.</p>{/if}
     {@render children()}
   </section>

@@ -12,6 +12,10 @@
   import ProofForm from './proof-form.svelte';
   import { testKinds, type AskedTest, type TestState } from './test-state.svelte.ts';
 
+  /**
+   * The Test sheet, a dialog in which the user chooses between a drill, a proof and an experiment, and fills in its
+   * form.
+   */
   interface Props {
     view: LabView;
     asked: AskedTest;
@@ -23,7 +27,7 @@
   const words = labWords.test;
   const icons = { drill: Timer, proof: ShieldCheck, experiment: FlaskConical };
   const id = $props.id();
-  let kinds = $state<HTMLElement | null>(null);
+  let kindsGroup = $state<HTMLElement | null>(null);
 </script>
 
 <Dialog
@@ -31,9 +35,9 @@
   title={words.title(view.name)}
   width={1000}
   onClose={tests.close}
-  focus={() => kinds?.querySelector<HTMLElement>(':checked') ?? null}
+  focus={() => kindsGroup?.querySelector<HTMLElement>(':checked') ?? null}
 >
-  <div class="kinds" role="radiogroup" aria-label={words.kind} bind:this={kinds}>
+  <div class="kinds" role="radiogroup" aria-label={words.kind} bind:this={kindsGroup}>
     {#each testKinds as kind (kind)}
       {@const { name, question, does } = words.kinds[kind]}
       <label>

@@ -9,21 +9,24 @@ import { showTrial } from './show-trial.ts';
 
 const words = labWords.test;
 
-/** In the order of the sheet. */
+/** The kinds of test, in the order in which the Test sheet shows them. */
 export const testKinds = ['drill', 'proof', 'experiment'] as const;
 
-/** What the Test sheet begins with. What is left out gets its default. */
+/** The initial choices of the Test sheet. Omitted fields get their defaults. */
 export interface AskedTest {
   readonly kind: (typeof testKinds)[number];
-  /** Of a drill. */
+  /** The fault of a drill. */
   readonly fault?: Fault;
-  /** The name of an experiment that is part of Quorate. */
+  /** The name of an experiment that ships with Quorate. */
   readonly shipped?: string;
-  /** Of an experiment with random faults. */
+  /** The seed of an experiment with random faults. */
   readonly seed?: number;
 }
 
-/** The test that left a result. The file of an experiment is not kept, so the user chooses it again. */
+/**
+ * Returns the choices that repeat the test behind a stored result. An experiment's file is not stored, so the user has
+ * to choose it again.
+ */
 export function askedAgain(result: Result): AskedTest {
   if (result.kind === 'drill')
     return { kind: 'drill', ...(result.figures === null ? {} : { fault: result.figures.fault }) };
@@ -33,9 +36,9 @@ export function askedAgain(result: Result): AskedTest {
   return { kind: 'experiment', ...(seed == null ? { shipped: name } : { seed }) };
 }
 
-/** The Test sheet of a lab, which starts drills, proofs and experiments. */
+/** The state of a lab's Test sheet, the dialog that starts drills, proofs and experiments. */
 export class TestState {
-  /** Null while the sheet is closed. */
+  /** The sheet's current preset, or null while it is closed. */
   asked = $state.raw<AskedTest | null>(null);
 
   constructor(
@@ -43,43 +46,43 @@ export class TestState {
     private readonly lab: LabState,
   ) {}
 
-  /** Whether the recipe has a test client. */
+  /** Whether tests are offered: the recipe has a test client, and no challenge conceals the lab's state. */
   get isOffered(): boolean {
     return this.lab.recipe?.drills !== undefined && this.lab.live?.concealed !== true;
   }
 
-  /** Why none can be started now. Null if one can. */
+  /** Why no test can be started at present, or null if one can. */
   get obstacle(): string | null {
     return this.lab.live?.runId === null ? null : words.busy;
   }
 
-  /** A test changes the present, so the present is shown. */
-  readonly open = (asked: AskedTest = { kind: 'drill' }): void => {
+  /** Opens the sheet. A test acts on the present, so the screen returns to the live view. */
+  readonly open = (preset: AskedTest = { kind: 'drill' }): void => {
     this.lab.past.live();
-    this.asked = asked;
+    this.asked = preset;
   };
 
   readonly close = (): void => {
     this.asked = null;
   };
 
-  /** Shows a run beside the canvas. @throws the backend's refusal */
+  /** Waits until a test has started, and shows its run beside the canvas. @throws if the backend refuses to start it */
   follow(kind: RunKind, started: Promise<{ readonly runId: string }>): Promise<void> {
     return showTrial(this.shell, this.lab, kind, started);
   }
 
-  /** For the palette. */
+  /** Returns the command palette's entries for tests. */
   actions(): readonly Action[] {
     const { live, recipe } = this.lab;
     const database = live?.databases.find(({ id }) => id === recipe?.drills?.database);
     if (database === undefined) return [];
-    const entry = (id: string, title: string, also: string, asked: AskedTest): Action => ({
+    const entry = (id: string, title: string, also: string, preset: AskedTest): Action => ({
       id,
       title,
       also,
       group: words.group,
       ...(this.obstacle === null ? {} : { unavailable: this.obstacle }),
-      run: () => this.open(asked),
+      run: () => this.open(preset),
     });
     return [
       ...faults.map((fault) =>

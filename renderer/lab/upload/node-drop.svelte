@@ -3,16 +3,20 @@
   import { getLab } from '../lab-state.svelte.ts';
   import { labWords } from '../words.ts';
 
+  /** Lets the user drop files on a node's card to upload them, and highlights the card while files are over it. */
   interface Props {
     onDrop: (node: string, files: Promise<readonly Picked[]>) => void;
   }
   let { onDrop }: Props = $props();
 
   const lab = getLab();
-  let over = $state.raw<{ readonly node: string; readonly runs: boolean; readonly box: DOMRect } | null>(null);
+  let dropTarget = $state.raw<{ readonly node: string; readonly runs: boolean; readonly box: DOMRect } | null>(null);
 
-  /** The node under the pointer. The window's own handler leaves an event alone whose default is prevented. */
-  function claim(event: DragEvent): typeof over {
+  /**
+   * Returns the node under the pointer if files are dragged over one, and claims the event by preventing its default.
+   * The window's own drop handler ignores such events.
+   */
+  function claimEvent(event: DragEvent): typeof dropTarget {
     const card = event.target instanceof Element ? event.target.closest<HTMLElement>('[data-node]') : null;
     const node = card?.dataset['node'];
     if (!hasFiles(event) || card === null || node === undefined) return null;
@@ -23,16 +27,20 @@
   }
 
   function ondrop(event: DragEvent): void {
-    const target = claim(event);
-    over = null;
+    const target = claimEvent(event);
+    dropTarget = null;
     if (target?.runs === true && event.dataTransfer !== null) onDrop(target.node, droppedFiles(event.dataTransfer));
   }
 </script>
 
-<svelte:document ondragover={(event) => (over = claim(event))} ondragleave={() => (over = null)} {ondrop} />
+<svelte:document
+  ondragover={(event) => (dropTarget = claimEvent(event))}
+  ondragleave={() => (dropTarget = null)}
+  {ondrop}
+/>
 
-{#if over !== null}
-  {@const { node, runs, box } = over}
+{#if dropTarget !== null}
+  {@const { node, runs, box } = dropTarget}
   <div
     class="target"
     class:runs

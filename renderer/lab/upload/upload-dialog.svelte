@@ -11,14 +11,18 @@
   import { labWords } from '../words.ts';
   import type { Upload } from './upload.svelte.ts';
 
+  /**
+   * The dialog that copies files from the user's computer into a folder on a node. It shows the progress, and asks
+   * before replacing existing files.
+   */
   interface Props {
-    /** Another one needs a new instance of this component. */
+    /** The upload's state. It is read once, so another upload needs a new instance of this component. */
     upload: Upload;
     onClose: () => void;
   }
-  let { upload: given, onClose }: Props = $props();
+  let { upload: initialUpload, onClose }: Props = $props();
 
-  const upload = untrack(() => given);
+  const upload = untrack(() => initialUpload);
   const shell = getShell();
   const words = labWords.upload;
   const names = $derived(namesOf(upload.picked));
@@ -26,7 +30,7 @@
   const isCopying = $derived(upload.stage === 'sending' || upload.stage === 'placing');
   const isRelative = $derived(!upload.folder.startsWith('/'));
   const folderError = $derived(upload.error?.field === 'folder' ? upload.error.message : undefined);
-  let safe = $state<HTMLButtonElement | null>(null);
+  let cancelButton = $state<HTMLButtonElement | null>(null);
   let chooser = $state<HTMLButtonElement | null>(null);
   let field = $state<HTMLInputElement | null>(null);
   let isOpen = true;
@@ -38,8 +42,8 @@
 
   async function copy(): Promise<void> {
     if (names.length === 0 || isRelative || upload.stage !== 'asking') return;
-    // A second Enter must not replace files.
-    safe?.focus();
+    // Move the focus to Cancel, so that a second Enter does not replace files.
+    cancelButton?.focus();
     if (await upload.copy()) {
       shell.toasts.show({ mark: 'ok', title: words.done(names, upload.folder, upload.node) });
       if (isOpen) onClose();
@@ -117,11 +121,11 @@
     {/if}
   </form>
   {#snippet actions()}
-    <Button bind:element={safe} onclick={onClose}>
+    <Button bind:element={cancelButton} onclick={onClose}>
       {upload.stage === 'placing' ? pageWords.common.close : pageWords.common.cancel}
     </Button>
     {#if upload.existing.length > 0}
-      <!-- The second click of a double click was meant for Copy. -->
+      <!-- Ignore the second click of a double-click, which was meant for the Copy button that was here before. -->
       <Button kind="danger-primary" busy={isCopying} onclick={({ detail }) => void (detail < 2 && copy())}>
         {words.replace}
       </Button>

@@ -5,14 +5,17 @@ import { namesOf, type Picked } from '../../lib/picked-files.ts';
 import { labWords } from '../words.ts';
 import { sendFiles } from './send-files.ts';
 
-/** Files for a node, from their choice to the end of the copy. */
+/** The state of the upload dialog, from choosing the files for a node until they have been copied. */
 export class Upload {
   #picked = $state.raw<readonly Picked[]>([]);
   #folder = $state('/root');
-  /** `listing`: dropped folders are being read. `placing`: all has arrived. */
+  /**
+   * `asking`: waiting for the user. `listing`: dropped folders are being read. `sending`: data is being uploaded.
+   * `placing`: all data has arrived, and is being moved into the folder.
+   */
   #stage = $state<'asking' | 'listing' | 'sending' | 'placing'>('asking');
   #existing = $state.raw<readonly string[]>([]);
-  #sent = $state(0);
+  #sentBytes = $state(0);
   #error = $state.raw<WireError | null>(null);
   readonly #canceller = new AbortController();
 
@@ -28,18 +31,18 @@ export class Upload {
   get stage() {
     return this.#stage;
   }
-  /** The names that the folder has already. The next {@link copy} replaces them. */
+  /** The chosen names that already exist in the folder. The next {@link copy} replaces them. */
   get existing(): readonly string[] {
     return this.#existing;
   }
-  /** Bytes. */
+  /** The number of bytes sent so far. */
   get sent(): number {
-    return this.#sent;
+    return this.#sentBytes;
   }
   get error(): WireError | null {
     return this.#error;
   }
-  /** In the node. */
+  /** The target folder in the node. */
   get folder(): string {
     return this.#folder;
   }
@@ -49,7 +52,7 @@ export class Upload {
     this.#error = null;
   }
 
-  /** Takes other files. None leave the choice as it is. */
+  /** Replaces the chosen files. An empty list leaves the choice unchanged. */
   async take(picking: Promise<readonly Picked[]>): Promise<void> {
     await this.#attempt('listing', async () => {
       const picked = await picking;
@@ -60,18 +63,21 @@ export class Upload {
     });
   }
 
-  /** @returns false if it has failed, or has found names that exist and that the user has not seen yet */
+  /**
+   * Copies the chosen files into the node.
+   * @returns false if it failed, or if it found existing names that the user has not been shown yet
+   */
   copy(): Promise<boolean> {
     return this.#attempt('sending', async () => {
       const { signal } = this.#canceller;
       const target = { lab: this.lab, node: this.node, folder: this.#folder, names: namesOf(this.#picked) };
-      const agreed = this.#existing;
-      this.#sent = 0;
+      const acknowledgedNames = this.#existing;
+      this.#sentBytes = 0;
       const replace = [...(await this.client.call('upload.existing', target, signal))];
       this.#existing = replace;
-      if (replace.some((name) => !agreed.includes(name))) return false;
+      if (replace.some((name) => !acknowledgedNames.includes(name))) return false;
       await sendFiles(this.client, { ...target, replace }, this.#picked, {
-        onProgress: (bytes) => (this.#sent = bytes),
+        onProgress: (bytes) => (this.#sentBytes = bytes),
         onArrived: () => (this.#stage = 'placing'),
         signal,
       });

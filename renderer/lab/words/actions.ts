@@ -1,11 +1,11 @@
-/** Actions of a recipe. */
+/** The texts of the menus and the dialog for a recipe's actions. */
 export const actionWords = {
   actions: {
     actionsFor: (name: string) => `Actions on ${name}`,
     item: 'Actions',
     busyNow: 'Another run is changing the lab',
     noneNow: 'No action is available in this state',
-    /** A title that is a question needs no ellipsis. */
+    /** Marks a menu item that opens a dialog with an ellipsis, unless its title is a question. */
     asks: (title: string) => (title.endsWith('?') ? title : `${title}…`),
     palette: (title: string, on: string) => `${title} on ${on}…`,
     busy: 'another run is changing the lab',

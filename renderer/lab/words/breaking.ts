@@ -4,17 +4,20 @@ import { listed } from '../../../shared/text/sentences.ts';
 import { count } from '../../lib/format.ts';
 import type { Harm } from '../breaking/harm.ts';
 
-const verb = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
+const conjugate = (databases: number, one: string, many: string) => (databases === 1 ? one : many);
 const are = (number: number) => (number === 1 ? 'is' : 'are');
 const canTakeOver = (backups: number, words: CopyWords) =>
   `${backups === 0 ? `no ${words.backup}` : words.backups(backups)} can take over`;
 
-/** Actions on nodes, and what they do to the databases. */
+/**
+ * The texts of the Break menu and of the confirmations for actions on nodes, including the forecasts of what they do to
+ * the databases.
+ */
 export const breakWords = {
   break: {
     titles: nodeVerbs,
     process: 'Kill database server',
-    /** A question follows. */
+    /** Appends the ellipsis that marks an item which asks for confirmation. */
     asks: (title: string) => `${title}…`,
     of: (title: string, node: string) => `${title} ${node}`,
 
@@ -81,7 +84,7 @@ export const breakWords = {
     },
     leading: (databases: readonly string[]) => `leads ${listed(databases)}`,
 
-    /** The action with its node, as on the button that confirms it. */
+    /** Each action with its node, as on the button that confirms it. */
     does: {
       kill: (node: string) => `Kill ${node}`,
       stop: (node: string) => `Stop ${node}`,
@@ -110,7 +113,7 @@ export const breakWords = {
     addGo: 'Add node',
     adds: 'Quorate creates one more node and joins it to the cluster.',
     grows: (databases: readonly string[], voters: number, lose: number) =>
-      `${listed(databases)} ${verb(databases.length, 'grows', 'grow')} from ${count(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(lose)}.`,
+      `${listed(databases)} ${conjugate(databases.length, 'grows', 'grow')} from ${count(voters, 'voter')} to ${String(voters + 1)} and can then lose ${String(lose)}.`,
     mayVote: (product: string) => `${product} decides whether the node gets a vote.`,
     copies: (databases: readonly string[], backup: string) => `The node becomes a ${backup} of ${listed(databases)}.`,
     noCopy: 'The node gets no copy of the database, so fault tolerance stays the same.',
@@ -129,24 +132,24 @@ export const breakWords = {
     replaceItem: 'Replace…',
     removeItem: 'Remove from the cluster…',
 
-    keeps: (databases: number, left: number, voters: number, elects: boolean) =>
-      `${verb(databases, 'keeps', 'keep')} quorum (${String(left)} of ${String(voters)})${elects ? ` and ${verb(databases, 'elects', 'elect')} a new leader` : ''}`,
-    loses: (databases: number, left: number, voters: number, needed: number) =>
-      `${verb(databases, 'loses', 'lose')} quorum: ${String(left)} of ${String(voters)} ${left === 1 ? 'responds' : 'respond'}, ${String(needed)} ${are(needed)} needed`,
-    losesOnlyQuorum: (databases: number, left: number, voters: number, manager = 'the cluster') =>
-      `${verb(databases, 'loses', 'lose')} quorum (${String(left)} of ${String(voters)}), but ${manager} does not stop what runs`,
-    /** @param maybe it depends on which copy is promoted */
+    keeps: (databases: number, remaining: number, voters: number, elects: boolean) =>
+      `${conjugate(databases, 'keeps', 'keep')} quorum (${String(remaining)} of ${String(voters)})${elects ? ` and ${conjugate(databases, 'elects', 'elect')} a new leader` : ''}`,
+    loses: (databases: number, remaining: number, voters: number, needed: number) =>
+      `${conjugate(databases, 'loses', 'lose')} quorum: ${String(remaining)} of ${String(voters)} ${remaining === 1 ? 'responds' : 'respond'}, ${String(needed)} ${are(needed)} needed`,
+    losesOnlyQuorum: (databases: number, remaining: number, voters: number, manager = 'the cluster') =>
+      `${conjugate(databases, 'loses', 'lose')} quorum (${String(remaining)} of ${String(voters)}), but ${manager} does not stop what runs`,
+    /** @param maybe whether the outcome depends on which replica is promoted */
     stops: (databases: number, maybe: boolean) =>
-      maybe ? 'may stop taking writes, or lose some' : `${verb(databases, 'stops', 'stop')} taking writes`,
+      maybe ? 'may stop taking writes, or lose some' : `${conjugate(databases, 'stops', 'stop')} taking writes`,
     noEffect: (why: string) => `Changes no longer take effect: ${why}`,
     keepsActive: (databases: number, backups: number, words: CopyWords) =>
-      `${verb(databases, 'keeps its', 'keep their')} ${words.missing}, and ${canTakeOver(backups, words)}`,
-    /** @param by who promotes, e.g. `Pacemaker`; null for the user */
+      `${conjugate(databases, 'keeps its', 'keep their')} ${words.missing}, and ${canTakeOver(backups, words)}`,
+    /** @param by who promotes a standby, e.g. `Pacemaker`, or null if the user has to */
     losesActive: (databases: number, by: string | null, backups: number, words: CopyWords) => {
       if (backups === 0)
-        return `${verb(databases, 'loses its', 'lose their')} ${words.missing}, and ${canTakeOver(0, words)}`;
+        return `${conjugate(databases, 'loses its', 'lose their')} ${words.missing}, and ${canTakeOver(0, words)}`;
       const who = backups === 1 ? `the ${words.backup}` : `one of the ${words.backups(backups)}`;
-      return `${verb(databases, 'takes', 'take')} no writes until ${by === null ? 'you promote' : `${by} promotes`} ${who}`;
+      return `${conjugate(databases, 'takes', 'take')} no writes until ${by === null ? 'you promote' : `${by} promotes`} ${who}`;
     },
     theDrill: 'the drill',
     noVote: 'No database loses a vote',

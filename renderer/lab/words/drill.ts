@@ -2,7 +2,7 @@ import type { Fault, Outcome, ReadState } from '../../../shared/model/drill.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { clockTime, count } from '../../lib/format.ts';
 
-const was: Readonly<Record<Fault, (node: string) => string>> = {
+const sinceFault: Readonly<Record<Fault, (node: string) => string>> = {
   kill: (node) => `since ${node} was killed`,
   pause: (node) => `since ${node} was paused`,
   cut: (node) => `since ${node} was disconnected`,
@@ -19,7 +19,9 @@ const ended: Readonly<Record<Outcome, string>> = {
   limit: 'and writes still fail, or the cluster is not stable',
 };
 
-/** Drills: a node is broken while a canary writes, and the failover is measured. */
+/**
+ * The texts of the drill card. In a drill, a node is broken while a canary client writes, and the failover is measured.
+ */
 export const drillWords = {
   drill: {
     close: 'Close the drill',
@@ -34,7 +36,7 @@ export const drillWords = {
     pings: (from: string, to: string, answered: number, sent: number, gap?: number) =>
       `${from} → ${to}: ${answered} of ${sent} pings${gap === undefined ? '' : `, none for ${(gap / 1000).toFixed(1)} s`}`,
     pingLane: (from: string, to: string) => `Ping ${from} → ${to}`,
-    since: was,
+    since: sinceFault,
     ended,
     before: 'writing before the fault',
     stopped: 'after the fault, when the drill was cancelled',

@@ -1,8 +1,8 @@
 import { clockTime } from '../../lib/format.ts';
 
 /**
- * Objects of the product on its members, e.g. instances and storage pools: their layer on the canvas and sections of
- * the side panel.
+ * The texts of the canvas's layer menu, and of the product's objects (e.g. instances and storage pools) on the canvas
+ * and in the side panel.
  */
 export const entityWords = {
   layers: {

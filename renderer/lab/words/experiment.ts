@@ -1,5 +1,5 @@
 /**
- * Experiments. The sentences of a report, which the command line also prints, are in
+ * The texts of the experiment card. The sentences of a report, which the command line also prints, are in
  * `shared/experiment/report-words.ts`.
  */
 export const experimentWords = {

@@ -1,4 +1,4 @@
-/** Suggestions in the user's first lab. */
+/** The texts of the three steps that the user's first lab suggests. */
 export const firstWords = {
   first: {
     name: 'First steps',

@@ -1,4 +1,4 @@
-/** The card of a lab in trouble. */
+/** The texts of the incident card, which explains what is wrong with a lab and how to repair it. */
 export const incidentWords = {
   incident: {
     name: 'Incident',

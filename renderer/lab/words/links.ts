@@ -2,10 +2,10 @@ import type { Partition } from '../../../shared/model/link.ts';
 import { count } from '../../lib/format.ts';
 
 /**
- * A time that is left, e.g. `27 s`, `4 min 5 s`. It counts down, so it is rounded up. A line does not break before a
- * unit.
+ * Formats a remaining time, e.g. `27 s` or `4 min 5 s`. It counts down, so it is rounded up. Non-breaking spaces keep
+ * each number with its unit.
  */
-function left(ms: number): string {
+function formatRemaining(ms: number): string {
   const seconds = Math.ceil(ms / 1000);
   if (seconds < 60) return `${seconds}\u00a0s`;
   const minutes = Math.floor(seconds / 60);
@@ -14,7 +14,10 @@ function left(ms: number): string {
     : `${Math.floor(minutes / 60)}\u00a0h ${minutes % 60}\u00a0min`;
 }
 
-/** Bad links and partitions. What the command line also prints is in `shared/links/overview.ts`. */
+/**
+ * The texts of link faults and partitions on the lab screen. Those that the command line also prints are in
+ * `shared/links/overview.ts`.
+ */
 export const linkWords = {
   links: {
     group: 'Links',
@@ -26,9 +29,9 @@ export const linkWords = {
     side: (letters: string) => `side ${letters}`,
     sideTitle: (letter: string) => `Side ${letter}`,
     bridge: 'Bridge',
-    /** @param ms until it ends by itself */
-    endsIn: (ms: number) => (ms > 0 ? `ends in ${left(ms)}` : 'ending…'),
-    someEndIn: (ms: number) => (ms > 0 ? `next ends in ${left(ms)}` : 'ending…'),
+    /** @param ms the time until the fault expires */
+    endsIn: (ms: number) => (ms > 0 ? `ends in ${formatRemaining(ms)}` : 'ending…'),
+    someEndIn: (ms: number) => (ms > 0 ? `next ends in ${formatRemaining(ms)}` : 'ending…'),
     healAll: 'Heal all links',
     healOne: 'Heal this link',
     applying: 'Changing the links…',
@@ -39,7 +42,7 @@ export const linkWords = {
     noChange: 'Nothing: the links are already like this.',
     buildingShort: 'Building quorate/net…',
     between: (from: string, to: string) => `Delay or cut the link between ${from} and ${to}`,
-    /** Further words that find a link in the palette. */
+    /** Further search terms that find a link in the command palette. */
     also: 'latency, jitter, loss, rate',
 
     scope: {
@@ -71,7 +74,7 @@ export const linkWords = {
       question: (does: string, from: string, to: string) => `${does} between ${from} and ${to}?`,
       fault: 'Fault',
       lasts: 'Lasts',
-      for: (seconds: number) => left(seconds * 1000),
+      for: (seconds: number) => formatRemaining(seconds * 1000),
     },
 
     partition: {

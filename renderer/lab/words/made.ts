@@ -1,7 +1,10 @@
 import type { FollowUpState } from '../../../shared/model/request.ts';
 import { count } from '../../lib/format.ts';
 
-/** How the lab was made: its recipe, its files, and the actions planned after the deploy. */
+/**
+ * The side panel's texts on how the lab was created: its recipe, its files, and the actions planned for after the
+ * deploy.
+ */
 export const madeWords = {
   made: {
     gave: 'Files of this node',

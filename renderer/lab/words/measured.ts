@@ -1,7 +1,7 @@
-/** The results of a drill, each with the time it was measured at. */
+/** The texts that say when each result of a drill was measured. */
 export const measuredWords = {
   measured: {
-    /** After e.g. `1.36 s without an acknowledged write`. */
+    /** Follows a duration such as `1.36 s without an acknowledged write`. */
     between: (from: string, to: string) => `from ${from} to ${to}`,
     faultAt: (time: string) => `fault at ${time}`,
     worked: 'What still worked',

@@ -1,4 +1,7 @@
-/** Proving the headline. The sentences that the command line also prints are in `shared/text/proof-words.ts`. */
+/**
+ * The texts of a proof, which tests the headline by killing each node in turn. The sentences that the command line also
+ * prints are in `shared/text/proof-words.ts`.
+ */
 export const proofWords = {
   proof: {
     ask: (headline: string) => `Is "${headline}" true?`,

@@ -1,7 +1,7 @@
 import type { Impairment } from '../../../shared/model/database.ts';
 import { logSize } from '../../../shared/verdict/copy-words.ts';
 
-/** Replication links: their labels on the canvas, and their panel. */
+/** The texts of replication links: their labels on the canvas, and their side panel. */
 export const replicationWords = {
   replication: {
     layer: 'Replication',

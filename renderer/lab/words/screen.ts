@@ -1,6 +1,6 @@
 import { clockTime, count, span } from '../../lib/format.ts';
 
-/** The strip, the recorder, past views, and the palette. */
+/** The lab screen's texts for past views, the strip with the headline, the flight recorder, and the command palette. */
 export const screenWords = {
   past: {
     asItWas: (at: number) => `As it was at ${clockTime(at)}`,
@@ -104,7 +104,7 @@ export const screenWords = {
   },
 
   palette: {
-    /** Finds the actions on a node that leads. */
+    /** The search term that finds the actions on a leader node. */
     leading: 'leader',
     layer: (title: string) => `the layer ${title}`,
     shell: (node: string) => `Open a shell on ${node}`,

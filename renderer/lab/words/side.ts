@@ -3,7 +3,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { listed } from '../../../shared/text/sentences.ts';
 import { ago, clockTime, count, span } from '../../lib/format.ts';
 
-/** The side panel: lab, node, database, link. */
+/** The texts of the lab screen's side panel for a lab, a node, a database or a link, and of the lab's menu. */
 export const sideWords = {
   side: {
     lab: 'Lab',
@@ -212,7 +212,7 @@ export const sideWords = {
     lagNotMeasured: 'lag not measured',
     exclude: 'Excluded',
     without: (tables: string) => `without ${tables}`,
-    /** Of one backup, e.g. `from node-1, 0 rows behind`. */
+    /** Describes one standby, e.g. `from node-1, 0 rows behind`. */
     follows: (from: string, behind: string) => `from ${from}, ${behind}`,
     behindWords: (how: string) => `${how} behind`,
     outOfSync: (why: string) => `not in sync: ${why}`,

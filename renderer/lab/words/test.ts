@@ -1,7 +1,7 @@
 import type { Fault } from '../../../shared/model/drill.ts';
 import { count, span } from '../../lib/format.ts';
 
-/** The sheet that starts drills, proofs and experiments. */
+/** The texts of the Test sheet, the dialog that starts drills, proofs and experiments. */
 export const testWords = {
   test: {
     item: 'Test…',

@@ -1,10 +1,10 @@
 import { diskSize } from '../../../shared/text/disk-size.ts';
 import { count } from '../../lib/format.ts';
 
-const some = (names: readonly string[]): string =>
+const formatNames = (names: readonly string[]): string =>
   names.length <= 4 ? names.join(', ') : `${names.slice(0, 3).join(', ')} and ${names.length - 3} more`;
 
-/** Copying files into a node. */
+/** The texts of the dialog that copies files into a node. */
 export const uploadWords = {
   upload: {
     item: 'Copy files here…',
@@ -14,7 +14,7 @@ export const uploadWords = {
     files: 'Files',
     none: 'None chosen',
     listing: 'Reading the folders…',
-    names: some,
+    names: formatNames,
     size: (files: number, bytes: number) => `(${count(files, 'file')}${bytes < 50_000 ? '' : `, ${diskSize(bytes)}`})`,
     chooseFiles: 'Choose files…',
     chooseFolder: 'Choose a folder…',
@@ -28,7 +28,8 @@ export const uploadWords = {
     replacing: 'Nothing was copied yet. Replace overwrites files. A folder keeps the files that only the node has.',
     progress: (sent: string, all: string) => `${sent} of ${all}. The node only changes when all has arrived.`,
     placing: 'Moving the files to their place…',
-    done: (names: readonly string[], folder: string, node: string) => `Copied ${some(names)} to ${folder} on ${node}`,
+    done: (names: readonly string[], folder: string, node: string) =>
+      `Copied ${formatNames(names)} to ${folder} on ${node}`,
     unreadable: (path: string) => `${path} cannot be read, or has changed. Choose it again.`,
     tooMany: (limit: number) => `These are more than ${limit} files. Choose their folder instead.`,
   },

@@ -2,7 +2,10 @@ import type { WritingWait } from '../../../shared/model/writing.ts';
 import { someNodes } from '../../../shared/text/link-summary.ts';
 import { count, span, took } from '../../lib/format.ts';
 
-/** The texts of Keep writing. Durations are in ms. */
+/**
+ * The texts of Keep writing, the client that writes continuously and counts failed and lost writes. Durations are in
+ * milliseconds.
+ */
 export const writingWords = {
   name: 'Keep writing',
   tip: 'Runs a client that writes until you switch it off, and then removes its rows',

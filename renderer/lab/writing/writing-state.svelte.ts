@@ -5,25 +5,28 @@ import type { Shell } from '../../lib/shell.svelte.ts';
 import type { LabState } from '../lab-state.svelte.ts';
 import { writingWords as words } from './words.ts';
 
-/** Keep writing of a lab, which runs in the backend. */
+/**
+ * The lab screen's state of Keep writing: a client, run by the backend, that writes continuously and counts failed and
+ * lost writes.
+ */
 export class WritingState {
   #view = $state.raw<WritingView | null>(null);
   #isBusy = $state(false);
 
   constructor(private readonly lab: Pick<LabState, 'client' | 'name' | 'live' | 'recipe'>) {}
 
-  /** Whether the lab has a database and a test client, or had them when it was switched on. */
+  /** Whether the switch is offered: the lab has a database with a test client, or Keep writing is already on. */
   get isOffered(): boolean {
     const { live, recipe } = this.lab;
     return this.isOn || (live?.databases.some(({ id }) => id === recipe?.drills?.database) ?? false);
   }
 
-  /** While the backend switches it on or off. */
+  /** Whether the backend is switching it on or off. */
   get isBusy(): boolean {
     return this.#isBusy;
   }
 
-  /** Also after it has ended. Null if it was never on. */
+  /** The latest status, which remains after Keep writing has stopped. Null if it was never on. */
   get view(): WritingView | null {
     return this.#view;
   }
@@ -32,12 +35,15 @@ export class WritingState {
     return isWritingOn(this.#view);
   }
 
-  /** The view while the switch is on, else null. */
+  /** The status while Keep writing is on, otherwise null. */
   get live(): WritingView | null {
     return this.isOn ? this.#view : null;
   }
 
-  /** The client on the side with these nodes. Null if there is none, so that only a forecast can be shown. */
+  /**
+   * Finds the client on the side of a partition that has these nodes. Returns null if there is none, in which case only
+   * a forecast can be shown.
+   */
   clientOn(side: readonly string[]): WritingClient | null {
     return this.live?.clients.find((client) => client.side !== null && side.includes(client.node)) ?? null;
   }
@@ -49,15 +55,17 @@ export class WritingState {
     this.#isBusy = false;
   }
 
-  /** For the palette. */
+  /** Returns the command palette's entry for the switch. */
   actions(shell: Pick<Shell, 'attempt'>): readonly Action[] {
     const title = this.isOn ? words.stop : words.start;
     const action = { id: 'writing', title, group: this.lab.name, also: words.also, run: () => void this.toggle(shell) };
     return this.isOffered ? [action] : [];
   }
 
+  /** Subscribes to the status, and returns the function that unsubscribes. Call it in an `$effect`. */
   readonly watch = (): (() => void) =>
     this.lab.client.subscribe('writing', { lab: this.lab.name }, (view) => (this.#view = view));
 }
 
+/** The Svelte context with the state of Keep writing. lab.svelte sets it. */
 export const [getWriting, setWriting] = createContext<WritingState>();

@@ -5,6 +5,8 @@
   import { writingWords as words } from './words.ts';
   import { getWriting } from './writing-state.svelte.ts';
 
+  // The Keep writing switch at the right of the strip. While it is on, it shows the current or last outage, and the
+  // counts of acknowledged, at-risk, failed and lost writes.
   const shell = getShell();
   const lab = getLab();
   const writing = getWriting();

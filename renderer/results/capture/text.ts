@@ -5,7 +5,7 @@ import { resultWords } from '../words.ts';
 
 const words = resultWords.capture;
 
-/** Captures in words. */
+/** Formats a stored packet capture for the Results page. */
 export const captureText: KindText<StoredCapture> = {
   answer: ({ packets, place, hasFailed }) => ({
     mark: hasFailed ? 'warn' : null,

@@ -5,7 +5,7 @@ import type { KindText } from '../kind.ts';
 
 const { result: words, givenUp } = pageWords.challenge;
 
-/** Challenges in words. */
+/** Formats a finished challenge for the Results page. */
 export const challengeText: KindText<StoredChallenge> = {
   answer: ({ outcome, hints, hasErased }) => {
     if (outcome === 'solved') return { mark: 'ok', title: words.solved(hints) };

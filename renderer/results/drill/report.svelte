@@ -10,6 +10,10 @@
   import type { ReportProps } from '../report-props.ts';
   import { resultWords } from '../words.ts';
 
+  /**
+   * The report of a drill on the Results page: every write on a time axis, the events after the fault, what still
+   * worked, and the counts for each client.
+   */
   interface Props extends ReportProps {
     drill: DrillView;
   }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import type { DrillBar } from './result-bars.ts';
 
+  /** A drill's bar in a comparison table: the time until a new leader, then the time until the first good write. */
   interface Props {
     bar: DrillBar;
   }

@@ -4,10 +4,10 @@ import { resultWords } from '../words.ts';
 
 const words = resultWords.drill.gap;
 
-/** A time of a result. Results of earlier versions lack some. */
+/** Formats a duration of a drill's result, or a dash if it is missing, as some are in results from earlier versions. */
 export const timeOf = (ms: number | null | undefined): string => (ms == null ? resultWords.noValue : took(ms));
 
-/** How long writes stopped: the number on the stopwatch of the drill. */
+/** Formats how long writes stopped, which is the number on the drill's stopwatch. */
 export function gapOf({ outcome, gap, write }: StoredDrill): string {
   if (outcome === 'uninterrupted') return words.noneFailed;
   return write === null ? words.never : timeOf(gap);
@@ -28,9 +28,9 @@ const columns: readonly (readonly [string, (drill: StoredDrill) => string | numb
   ['lost_writes', ({ lost }) => lost],
 ];
 
-/** The results as CSV (RFC 4180). Unknown values are empty. */
+/** Formats drills as CSV (RFC 4180). Unknown values are empty. */
 export function csvOf(drills: readonly StoredDrill[]): string {
   const field = (text: string) => (/[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
-  const rows = drills.map((drill) => columns.map(([, valueOf]) => field(String(valueOf(drill) ?? ''))));
+  const rows = drills.map((drill) => columns.map(([, getValue]) => field(String(getValue(drill) ?? ''))));
   return [columns.map(([name]) => name), ...rows].map((row) => `${row.join(',')}\r\n`).join('');
 }

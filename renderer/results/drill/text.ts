@@ -7,18 +7,18 @@ import { gapOf, timeOf } from './result-table.ts';
 
 const words = resultWords.drill;
 
-function answer({ outcome, lost, gap, write }: StoredDrill): Answer {
+function describeOutcome({ outcome, lost, gap, write }: StoredDrill): Answer {
   if (lost !== null && lost > 0) return { mark: 'danger', title: words.lost(lost) };
   if (outcome === 'limit') return { mark: 'danger', title: gap === null ? words.neverBack : words.notStable };
   const mark = lost === null ? 'warn' : 'ok';
   if (outcome === 'uninterrupted') return { mark, title: words.noneFailed };
-  // Earlier versions only stored the time since the fault.
+  // Results from earlier versions have no `gap`, only the time from the fault to the first write.
   return { mark, title: gap == null ? words.back(timeWords(write ?? 0)) : words.stopped(timeWords(gap)) };
 }
 
-/** Drills in words. */
+/** Formats a stored drill for the Results page. */
 export const drillText: KindText<StoredDrill> = {
-  answer,
+  answer: describeOutcome,
   subject: ({ fault, node, led }) => words.fault(fault, led ? null : node),
   figures: (drill) => [
     { name: words.figures.gap, value: gapOf(drill) },

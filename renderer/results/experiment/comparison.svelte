@@ -7,6 +7,7 @@
   import Outcome from './outcome.svelte';
   import Plot from './plot.svelte';
 
+  /** Two experiments side by side on the Results page: their verdicts, a table of their figures, and their plots. */
   interface Props {
     views: readonly ExperimentView[];
   }
@@ -24,14 +25,14 @@
     'longestGap',
     'latency',
   ];
-  /** The same time axis for both. */
-  const longest = $derived(Math.max(...views.map(({ duration }) => duration)));
-  const letterOf = (index: number) => String.fromCharCode(65 + index);
+  /** The duration of the longer experiment, so that both plots have the same time axis. */
+  const longestMs = $derived(Math.max(...views.map(({ duration }) => duration)));
+  const getLetter = (index: number) => String.fromCharCode(65 + index);
   const rows = $derived([
     [resultWords.kinds.experiment[0], ...figures.map((figure) => words.figures[figure])],
     ...views.flatMap((view, index) => {
       const stored = experimentFigures(view);
-      return stored === null ? [] : [[letterOf(index), ...figures.map((figure) => figureOf(stored, figure))]];
+      return stored === null ? [] : [[getLetter(index), ...figures.map((figure) => figureOf(stored, figure))]];
     }),
   ]);
 </script>
@@ -39,13 +40,13 @@
 <div class="both">
   {#each views as view, index (view.id)}
     <div>
-      <h2>{letterOf(index)}: {view.title}</h2>
+      <h2>{getLetter(index)}: {view.title}</h2>
       <p class="sub t12">{aboutOf(view, seconds.now)}</p>
     </div>
   {/each}
   {#each views as view (view.id)}<Outcome {view} />{/each}
   <div class="across"><FigureTable name={words.comparison} {rows} /></div>
-  {#each views as view (view.id)}<div class="plot"><Plot {view} atLeast={longest} /></div>{/each}
+  {#each views as view (view.id)}<div class="plot"><Plot {view} atLeast={longestMs} /></div>{/each}
 </div>
 
 <style>
@@ -61,7 +62,7 @@
   .across {
     grid-column: 1 / -1;
   }
-  /* The lanes line up, although one plot can have more rows of titles. */
+  /* Align the plots so that their lanes line up, even if one has more rows of titles. */
   .plot {
     align-self: end;
   }

@@ -6,28 +6,34 @@ import { resultWords } from '../words.ts';
 
 const words = resultWords.experiment;
 
-/** The mark of each verdict. */
+/** The status mark for each verdict of an experiment. */
 export const verdictMarks: Readonly<Record<ExperimentVerdict, MarkKind>> = {
   kept: 'ok',
   lost: 'danger',
   unknown: 'warn',
 };
 
-/** A figure of an experiment. */
+/** The name of one of an experiment's figures. */
 export type Figure = keyof typeof words.figures;
 
-const times: readonly Figure[] = ['maxAge', 'withoutWrites', 'longestGap', 'latency'];
+const durationFigures: readonly Figure[] = ['maxAge', 'withoutWrites', 'longestGap', 'latency'];
 
-/** A figure with its unit. Without a verdict, no number of lost writes or stale reads is shown, not even 0. */
+/**
+ * Formats a figure of an experiment with its unit. If the verdict is unknown, the figures on lost writes and stale
+ * reads are shown as unknown, even if they are 0.
+ */
 export function figureOf(stored: StoredExperiment, figure: Figure): string {
   const value = stored[figure];
   const needsCheck = figure === 'lost' || figure === 'staleReads' || figure === 'maxAge';
   if (needsCheck && stored.verdict === 'unknown') return words.notKnown;
   if (value === null) return '-';
-  return times.includes(figure) ? timeWords(value) : String(value);
+  return durationFigures.includes(figure) ? timeWords(value) : String(value);
 }
 
-/** What tells an experiment from others with its title, e.g. `pg-1 (postgres, synchronous=true) · 12:18:07`. */
+/**
+ * Describes what distinguishes an experiment from others with the same title, e.g.
+ * `pg-1 (postgres, synchronous=true) · 12:18:07`.
+ */
 export function aboutOf(
   { lab, recipe, settings, seed, at }: Pick<ExperimentView, 'lab' | 'recipe' | 'settings' | 'seed' | 'at'>,
   now: number,

@@ -3,6 +3,7 @@
   import type { ExperimentView } from '../../../shared/model/experiment.ts';
   import RichText from '../../parts/rich-text.svelte';
 
+  /** An experiment's findings as a list, in its card and its report, followed by what it could not clean up. */
   interface Props {
     view: ExperimentView;
   }

@@ -5,6 +5,7 @@
   import { resultWords } from '../words.ts';
   import { verdictMarks } from './figures.ts';
 
+  /** The verdict of an experiment (whether writes were lost) with its status mark, in its card and in comparisons. */
   interface Props {
     view: ExperimentView;
   }

@@ -3,9 +3,13 @@
   import type { ExperimentView, WritePoint } from '../../../shared/model/experiment.ts';
   import { resultWords } from '../words.ts';
 
+  /**
+   * The plot of an experiment, in its card and its report: the latency and result of each write over time, with a lane
+   * per client and the faults shaded.
+   */
   interface Props {
     view: ExperimentView;
-    /** The shortest time axis, in milliseconds. */
+    /** The minimum length of the time axis, in milliseconds. */
     atLeast?: number;
   }
   let { view, atLeast = 1000 }: Props = $props();
@@ -14,7 +18,7 @@
   let width = $state(0);
   const plot = $derived(width === 0 ? null : plotOf(view, width, atLeast));
 
-  /** From the middle of a mark. Each result has a shape of its own, and later ones are drawn over earlier ones. */
+  /** The SVG path of each result's symbol, relative to its centre. Later entries are drawn over earlier ones. */
   const shapes: Readonly<Record<WritePoint['result'], string>> = {
     refused: 'm-2 0h4',
     acknowledged: 'h0',
@@ -26,12 +30,12 @@
     { kind: 'stale', d: 'M6 2v8' } as const,
     { kind: 'gap', d: 'M0 6h12' } as const,
   ]);
-  /** One path for each result, because an element for each of thousands of writes would be slow. */
+  /** One path for all writes with the same result, because an element for each of thousands of writes would be slow. */
   const marks = $derived.by(() => {
     const dots = plot?.lanes.flatMap((lane) => lane.dots) ?? [];
     return Object.entries(shapes).map(([result, shape]) => ({
       result,
-      d: dots.flatMap(({ x, y, result: own }) => (own === result ? `M${x} ${y}${shape}` : [])).join(''),
+      d: dots.flatMap(({ x, y, result: dotResult }) => (dotResult === result ? `M${x} ${y}${shape}` : [])).join(''),
     }));
   });
 </script>

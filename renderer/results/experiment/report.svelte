@@ -9,6 +9,9 @@
   import Findings from './findings.svelte';
   import Plot from './plot.svelte';
 
+  /**
+   * The report of an experiment on the Results page: the plot, the findings, and tables of the clients and the faults.
+   */
   interface Props extends ReportProps {
     view: ExperimentView;
   }

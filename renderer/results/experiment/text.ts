@@ -5,15 +5,15 @@ import { figureOf } from './figures.ts';
 
 const words = resultWords.experiment;
 
-function answer({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): Answer {
+function describeOutcome({ verdict, lost, acknowledged, staleReads, complete }: StoredExperiment): Answer {
   if (verdict === 'unknown') return { mark: 'warn', title: words.unknown };
   if (verdict === 'lost') return { mark: 'danger', title: words.lost(lost ?? 0, acknowledged) };
   return { mark: complete && staleReads === 0 ? 'ok' : 'warn', title: words.kept(staleReads ?? 0) };
 }
 
-/** Experiments in words. */
+/** Formats a stored experiment for the Results page. */
 export const experimentText: KindText<StoredExperiment> = {
-  answer,
+  answer: describeOutcome,
   subject: ({ title, settings, seed, complete }) =>
     [
       title,

@@ -6,6 +6,9 @@
   import Part from '../part.svelte';
   import { resultWords } from '../words.ts';
 
+  /**
+   * The report of an incident on the Results page: its faults in order, and each headline with how long it was shown.
+   */
   interface Props {
     incident: StoredIncident;
   }

@@ -5,9 +5,13 @@
   import Mark from '../../parts/mark.svelte';
   import { judgementMarks as marks } from './text.ts';
 
+  /**
+   * The table of a proof, in its card and its report. For each node it compares what the headline predicted with what
+   * happened when the node was killed.
+   */
   interface Props {
     proof: ProofView;
-    /** Whether more trials will follow. */
+    /** Whether the proof is still running, so that untried nodes are pending. */
     isRunning: boolean;
   }
   let { proof, isRunning }: Props = $props();

@@ -7,6 +7,7 @@
   import { resultWords } from '../words.ts';
   import ProofTable from './proof-table.svelte';
 
+  /** The report of a proof on the Results page: the table of nodes, and how the lab was restored afterwards. */
   interface Props extends ReportProps {
     proof: ProofView;
   }

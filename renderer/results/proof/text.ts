@@ -6,28 +6,28 @@ import { resultWords } from '../words.ts';
 
 const words = resultWords.proof;
 
-/** The mark of each judgement. */
+/** The status mark for each judgement of a headline's prediction. */
 export const judgementMarks: Readonly<Record<Judgement, MarkKind>> = {
   right: 'ok',
   'too-careful': 'warn',
   'too-much': 'danger',
 };
 
-function titleOf(proof: StoredProof): string {
+function getTitle(proof: StoredProof): string {
   const killed = proof.trials.filter(({ happened }) => happened !== 'no-first-write');
   if (proof.judgement === 'right' && killed.length > 0) return words.right(proof.trials.length);
   return proofSummary(proof)?.replace(/\.$/, '') ?? '';
 }
 
-function longestOf({ trials }: StoredProof): string {
+function formatLongestOutage({ trials }: StoredProof): string {
   const seconds = Math.max(0, ...trials.map(({ secondsWithoutWrites }) => secondsWithoutWrites));
   const hasNoEnd = trials.some(({ happened }) => happened === 'no-writes' || happened === 'no-first-write');
   return `${hasNoEnd ? '> ' : ''}${seconds.toFixed(1)} s`;
 }
 
-/** Proofs in words. */
+/** Formats a stored proof for the Results page. */
 export const proofText: KindText<StoredProof> = {
-  answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: titleOf(proof) }),
+  answer: (proof) => ({ mark: judgementMarks[proof.judgement], title: getTitle(proof) }),
   subject: () => '',
   figures: (proof) => [
     { name: words.figures.tried, value: String(proof.trials.length) },
@@ -36,7 +36,7 @@ export const proofText: KindText<StoredProof> = {
       value: String(proof.trials.filter(({ judgement }) => judgement === 'right').length),
       isBad: proof.judgement === 'too-much',
     },
-    { name: words.figures.longest, value: longestOf(proof) },
+    { name: words.figures.longest, value: formatLongestOutage(proof) },
   ],
   test: ({ recipe, headline }) => ({ key: recipe, traits: [headline] }),
 };

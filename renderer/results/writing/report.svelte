@@ -7,20 +7,21 @@
   import MarkedList from '../marked-list.svelte';
   import { resultWords } from '../words.ts';
 
+  /** The report of a Keep writing session on the Results page: links to the incidents that occurred during it. */
   interface Props {
     counts: StoredWriting;
-    /** Of all labs, newest first. */
+    /** The results of all labs, newest first. */
     results: readonly Result[];
-    /** The lab in whose screen the links stay. */
+    /** The lab in whose screen the links open, or null for the page of all labs. */
     lab: string | null;
   }
   let { counts, results, lab }: Props = $props();
 
-  const isMeanwhile = (one: Result) =>
+  const isOverlappingIncident = (one: Result) =>
     one.kind === 'incident' && one.lab === counts.lab && one.at <= counts.until && one.figures.until >= counts.at;
   const lines = $derived(
     results
-      .filter(isMeanwhile)
+      .filter(isOverlappingIncident)
       .toReversed()
       .map((result) => {
         const { mark, title } = describe(result);

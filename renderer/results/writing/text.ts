@@ -5,7 +5,7 @@ import { resultWords } from '../words.ts';
 
 const { writing: words, experiment, drill } = resultWords;
 
-function answerOf({ acknowledged, lost, atRisk, unchecked }: StoredWriting): Answer {
+function describeOutcome({ acknowledged, lost, atRisk, unchecked }: StoredWriting): Answer {
   if (acknowledged === 0) return { mark: 'warn', title: words.none };
   if (lost !== null && lost > 0) return { mark: 'danger', title: experiment.lost(lost, acknowledged) };
   if (atRisk !== null && atRisk > 0) return { mark: 'warn', title: words.atRisk(atRisk) };
@@ -13,10 +13,10 @@ function answerOf({ acknowledged, lost, atRisk, unchecked }: StoredWriting): Ans
   return { mark: 'ok', title: experiment.kept(0) };
 }
 
-/** Keep writing in words. */
+/** Formats a stored Keep writing session for the Results page. */
 export const writingText: KindText<StoredWriting> = {
   answer: (counts, hasStopped = false) => {
-    const { mark, title } = answerOf(counts);
+    const { mark, title } = describeOutcome(counts);
     return counts.hasEnded || hasStopped
       ? { mark, title }
       : { mark: mark === 'ok' ? null : mark, title: words.soFar(title) };
@@ -25,7 +25,7 @@ export const writingText: KindText<StoredWriting> = {
   lead: ({ at, until, hasEnded, lost, atRisk, unchecked, problem }, hasStopped) =>
     [
       hasEnded ? words.lead(lasted(until - at)) : (hasStopped ? words.interrupted : words.running)(clockTime(until)),
-      // Without a loss, the title has them.
+      // Mention writes at risk only if some were lost, because otherwise the title already reports them.
       (lost ?? 0) > 0 && atRisk !== null && atRisk > 0 ? words.alsoAtRisk(atRisk) : [],
       unchecked > 0 ? words.unchecked(unchecked) : [],
       problem ?? [],

@@ -2,7 +2,7 @@ import type { Size } from '../../canvas/form.ts';
 import type { Box, Line } from './diagram.ts';
 import { widthOf } from './text.ts';
 
-/** The fonts at a zoom of 100 %. */
+/** The fonts of the Network view's diagram, with their sizes at a zoom of 100 %. */
 export const fonts = {
   switch: { size: 13, isBold: true },
   router: { size: 15, isBold: true },
@@ -13,45 +13,54 @@ export const fonts = {
   smallMono: { size: 11, isMono: true },
 } as const;
 
-/** In world units. `text` is where the text of a row begins, and `foot` the room below the last row. */
+/**
+ * The dimensions of a box in the diagram, in world units. `text` is the offset at which a row's text starts, and `foot`
+ * is the padding below the last row.
+ */
 export const measures = { head: { switch: 34, router: 54 }, row: 24, foot: 3, side: 12, text: 36, gap: 10 } as const;
 
-/** Boxes have few different widths, so that most changes of a text do not move anything. */
-const widths = [280, 340, 400, 480];
-/** Enough for `node-12 down`, so that a box stays the same when a node dies. */
-const statusRoom = 88;
+/** The possible widths of a box. There are few, so that most changes of a text do not change the layout. */
+const boxWidths = [280, 340, 400, 480];
+/** The width reserved for a port's status. It fits `node-12 down`, so that a box keeps its size when a node dies. */
+const statusWidthReserve = 88;
 
+/** Returns the estimated width of the widest of these texts. */
 export const widest = (texts: readonly string[], font: Parameters<typeof widthOf>[1]): number =>
   Math.max(0, ...texts.map((text) => widthOf(text, font)));
 
+/** Computes the size of a switch's or router's box from its texts and its number of rows. */
 export function boxSize({ kind, name, detail, rows }: Box): Size {
   const { head, row, foot, side, text, gap } = measures;
   const ports = rows.filter(({ id }) => id !== null);
-  const names = widest(
+  const namesWidth = widest(
     ports.map((port) => port.name),
     fonts.bold,
   );
-  const addresses = widest(
+  const addressesWidth = widest(
     ports.map((port) => port.address),
     fonts.mono,
   );
-  const title =
+  const titleWidth =
     kind === 'switch'
       ? text + widthOf(name, fonts.switch) + gap + widthOf(detail.text, fonts.mono)
       : head.router + Math.max(widthOf(name, fonts.router), widthOf(detail.text, fonts.plain));
-  const needed = Math.max(title, text + names + gap + addresses + gap + statusRoom) + side;
+  const needed = Math.max(titleWidth, text + namesWidth + gap + addressesWidth + gap + statusWidthReserve) + side;
   return {
-    width: widths.find((width) => width >= needed) ?? Math.max(...widths),
+    width: boxWidths.find((width) => width >= needed) ?? Math.max(...boxWidths),
     height: head[kind] + (rows.length === 0 ? 0 : rows.length * row + (kind === 'router' ? 4 : 1) * foot),
   };
 }
 
-/** The text of lines is shown up to this factor of its usual size. */
+/** The largest text scale at which the labels of lines are shown. */
 export const mostLabelScale = 1.35;
 
+/** Computes the size to reserve for a line's label, so that every status it can have fits. */
 export function labelSize({ address, statusTexts }: Line): Size {
   const addressWidth = Math.min(240, widthOf(address, fonts.smallMono));
   const statusWidth = Math.min(200, widest(statusTexts, fonts.small));
-  const both = statusWidth === 0 ? 0 : addressWidth + measures.gap + statusWidth;
-  return { width: Math.ceil(Math.max(both, mostLabelScale * Math.max(addressWidth, statusWidth))) + 8, height: 16 };
+  const combinedWidth = statusWidth === 0 ? 0 : addressWidth + measures.gap + statusWidth;
+  return {
+    width: Math.ceil(Math.max(combinedWidth, mostLabelScale * Math.max(addressWidth, statusWidth))) + 8,
+    height: 16,
+  };
 }

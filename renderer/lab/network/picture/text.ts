@@ -1,15 +1,18 @@
-/** A font of the picture. `size` is in world units. */
+/** A font of the Network view's diagram. `size` is in world units (pixels at a zoom of 100 %). */
 export interface Font {
   readonly size: number;
   readonly isMono?: boolean;
   readonly isBold?: boolean;
 }
 
-/** Replaces what XML forbids, what has no glyph, and what would reverse the text after it. */
+/**
+ * Replaces with `□` the characters that XML forbids, that have no glyph, or that would reverse the direction of the
+ * following text.
+ */
 export const printable = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\ufffe\uffff]/gu, '□');
 
-/** Widths in em of DejaVu Sans, rounded up. */
+/** The widths of ASCII characters in DejaVu Sans, in em and rounded up. */
 const widths: readonly (readonly [RegExp, number])[] = [
   [/[ijlI.,:;'| ·/]/, 0.33],
   [/[ftr!()[\]\\-]/, 0.41],
@@ -17,38 +20,41 @@ const widths: readonly (readonly [RegExp, number])[] = [
   [/[\da-z_]/, 0.635],
   [/[ -~]/, 0.8],
 ];
-const asciiWidths = Array.from({ length: 128 }, (_, code) => tabled(String.fromCharCode(code)));
+const asciiWidths = Array.from({ length: 128 }, (_, code) => lookUpEmWidth(String.fromCharCode(code)));
 
-function tabled(character: string): number {
+function lookUpEmWidth(character: string): number {
   return widths.find(([pattern]) => pattern.test(character))?.[1] ?? (character < '\u0530' ? 0.9 : 1.25);
 }
 
-function emOf(character: string, { isMono = false, isBold = false }: Font): number {
+function getEmWidth(character: string, { isMono = false, isBold = false }: Font): number {
   if (isMono) return character < '\u0530' || character === '…' ? 0.605 : 1.25;
-  return (asciiWidths[character.charCodeAt(0)] ?? tabled(character)) * (isBold ? 1.14 : 1);
+  return (asciiWidths[character.charCodeAt(0)] ?? lookUpEmWidth(character)) * (isBold ? 1.14 : 1);
 }
 
 /**
- * The width of a text in the widest font that the page can get. It is not measured, so that a network has the same
- * layout everywhere, and so that an exported picture also fits where it is opened with other fonts.
+ * Estimates the width of a text in the widest font that the page can get. The text is not measured, so that a network
+ * has the same layout everywhere, and an exported picture still fits when it is opened with other fonts.
  */
 export function widthOf(text: string, font: Font): number {
   let em = 0;
-  for (const character of printable(text)) em += emOf(character, font);
+  for (const character of printable(text)) em += getEmWidth(character, font);
   return em * font.size;
 }
 
-/** The text, without its middle if it is wider than `room`. Generated names tend to differ at their end. */
-export function shortened(text: string, font: Font, room: number): string {
-  if (widthOf(text, font) <= room + 0.01) return text;
-  const rest = [...printable(text)];
+/**
+ * Shortens a text to `maxWidth` by replacing its middle with an ellipsis. The end is kept because generated names tend
+ * to differ there.
+ */
+export function shortened(text: string, font: Font, maxWidth: number): string {
+  if (widthOf(text, font) <= maxWidth + 0.01) return text;
+  const characters = [...printable(text)];
   let [start, end] = ['', ''];
-  let left = room - widthOf('…', font);
-  if (left < 0) return '';
+  let remainingWidth = maxWidth - widthOf('…', font);
+  if (remainingWidth < 0) return '';
   for (let turn = 0; ; turn++) {
-    const next = (turn % 2 === 0 ? rest.shift() : rest.pop()) ?? '';
-    left -= widthOf(next, font);
-    if (left < 0) return `${start}…${end}`;
+    const next = (turn % 2 === 0 ? characters.shift() : characters.pop()) ?? '';
+    remainingWidth -= widthOf(next, font);
+    if (remainingWidth < 0) return `${start}…${end}`;
     if (turn % 2 === 0) start += next;
     else end = next + end;
   }

@@ -7,7 +7,9 @@ import { networkWords } from '../words.ts';
 const words = networkWords.side;
 const names = words.facts;
 
-/** As side/facts.svelte takes it. */
+/**
+ * A name and a value, in the form that side/facts.svelte displays. `plain` marks prose, as opposed to a value from OVN.
+ */
 interface Fact {
   readonly name: string;
   readonly value: string;
@@ -16,15 +18,15 @@ interface Fact {
 
 const plain = (name: string, value: string): Fact => ({ name, value, plain: true });
 
-/** The single values of an object. Empty ones are left out. */
+/** Lists the single-valued properties of a switch, router or port for the side panel. Empty ones are omitted. */
 export function factsOf(network: Indexed, object: NetworkObject): readonly Fact[] {
-  const own = object.port === null ? ownerFacts(object) : portFacts(network, object);
+  const specificFacts = object.port === null ? listOwnerFacts(object) : listPortFacts(network, object);
   const { id, name, alias } = rowOf(object);
   const inOvn = { name: names.inOvn, value: alias === undefined ? '' : name };
-  return [...own, inOvn, { name: names.id, value: id }].filter(({ value }) => value !== '');
+  return [...specificFacts, inOvn, { name: names.id, value: id }].filter(({ value }) => value !== '');
 }
 
-function ownerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
+function listOwnerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
   if (kind === 'switch') return [{ name: names.subnets, value: owner.subnets.join(' ') }];
   const { enabled, pinnedTo } = owner;
   const node = pinnedTo === null ? '' : placeName(pinnedTo);
@@ -34,7 +36,7 @@ function ownerFacts({ kind, owner }: NetworkObject): readonly Fact[] {
   ];
 }
 
-function portFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
+function listPortFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
   const { kind, port } = owned;
   const status = portStatus(network, owned);
   if (kind === 'router')
@@ -44,39 +46,42 @@ function portFacts(network: Indexed, owned: OwnedPort): readonly Fact[] {
       { name: names.mac, value: port.mac },
     ];
   const node = port.boundTo === null ? '' : placeName(port.boundTo);
-  const own = port.state === null ? '' : networkWords.states[port.state];
-  const state = port.state === 'node-down' ? words.nodeDown(node) : status.tone === 'fault' ? status.text : own;
-  const written = port.addresses.join(' ').split(' ');
+  const stateLabel = port.state === null ? '' : networkWords.states[port.state];
+  const state = port.state === 'node-down' ? words.nodeDown(node) : status.tone === 'fault' ? status.text : stateLabel;
+  const configuredAddresses = port.addresses.join(' ').split(' ');
   return [
     plain(names.state, state),
     plain(names.boundTo, node),
     plain(names.type, port.type === '' ? names.workload : port.type),
     { name: names.addresses, value: port.addresses.join(', ') },
-    { name: names.ips, value: port.ips.every((ip) => written.includes(ip)) ? '' : port.ips.join(' ') },
-    { name: names.mac, value: port.mac === null || written.includes(port.mac) ? '' : port.mac },
+    { name: names.ips, value: port.ips.every((ip) => configuredAddresses.includes(ip)) ? '' : port.ips.join(' ') },
+    { name: names.mac, value: port.mac === null || configuredAddresses.includes(port.mac) ? '' : port.mac },
     { name: names.security, value: port.portSecurity.join(', ') },
   ];
 }
 
-/** The switch or router of a port, the port that it is connected to, and its parent or children in a trunk. */
+/**
+ * Lists the objects that the side panel links to from a port: its switch or router, the port that it is connected to,
+ * and its parent or children in a VLAN trunk.
+ */
 export function neighboursOf(network: Indexed, { kind, owner, port }: NetworkObject) {
   if (port === null) return [];
   const peer = network.peers.get(port.id);
   return [
     { id: owner.id, role: names[kind], name: titleOf(owner) },
     ...(peer === undefined ? [] : [{ id: peer.port.id, role: names.peer, name: titleOf(peer.port) }]),
-    ...(kind === 'switch' ? trunkOf(network, port) : []),
+    ...(kind === 'switch' ? listTrunkRelatives(network, port) : []),
   ];
 }
 
-function trunkOf({ switches }: Indexed, own: SwitchPort) {
+function listTrunkRelatives({ switches }: Indexed, port: SwitchPort) {
   const ports = switches.flatMap((one) => one.ports);
-  const parent = ports.filter(({ name }) => name === own.trunk?.parent);
+  const parent = ports.filter(({ name }) => name === port.trunk?.parent);
   const children = ports
-    .filter(({ trunk }) => trunk?.parent === own.name)
+    .filter(({ trunk }) => trunk?.parent === port.name)
     .toSorted((a, b) => (a.trunk?.tag ?? 0) - (b.trunk?.tag ?? 0));
   return [
-    ...parent.map((one) => ({ id: one.id, role: names.childOf(own.trunk?.tag ?? 0), name: titleOf(one) })),
+    ...parent.map((one) => ({ id: one.id, role: names.childOf(port.trunk?.tag ?? 0), name: titleOf(one) })),
     ...children.map((one) => ({ id: one.id, role: names.child(one.trunk?.tag ?? 0), name: titleOf(one) })),
   ];
 }

@@ -10,32 +10,37 @@
   import { getLab } from '../../lab-state.svelte.ts';
   import { networkWords } from '../words.ts';
 
+  /**
+   * The dialog that lists the logical flows of an OVN switch or router, with a filter. It opens from the side panel.
+   */
   interface Props {
-    /** Of the switch or router. */
+    /** The id of the switch or router. */
     id: string;
     name: string;
     onClose: () => void;
   }
   let { id, name, onClose }: Props = $props();
 
-  const most = 400;
+  const maxRows = 400;
   const lab = getLab();
   const words = networkWords.flows;
-  let read = $state.raw<(LogicalFlows & { readonly at: number }) | null>(null);
+  let response = $state.raw<(LogicalFlows & { readonly at: number }) | null>(null);
   let error = $state.raw<WireError | null>(null);
   let filter = $state('');
   let field = $state<HTMLElement | null>(null);
-  const found = $derived.by(() => {
-    const wanted = filter.trim().toLowerCase();
-    const all = read?.flows ?? [];
-    return all.filter(({ stage, match, actions }) => `${stage} ${match} ${actions}`.toLowerCase().includes(wanted));
+  const matchingFlows = $derived.by(() => {
+    const needle = filter.trim().toLowerCase();
+    const allFlows = response?.flows ?? [];
+    return allFlows.filter(({ stage, match, actions }) =>
+      `${stage} ${match} ${actions}`.toLowerCase().includes(needle),
+    );
   });
-  const shown = $derived(found.slice(0, most));
+  const shown = $derived(matchingFlows.slice(0, maxRows));
 
   onMount(() => {
     const closed = new AbortController();
     lab.client.call('network.flows', { lab: lab.name, id }, closed.signal).then(
-      (flows) => (read = { ...flows, at: lab.present }),
+      (flows) => (response = { ...flows, at: lab.present }),
       (failure: unknown) => (error = toWireError(failure)),
     );
     return () => closed.abort();
@@ -46,12 +51,12 @@
   <div class="row">
     <input bind:this={field} bind:value={filter} aria-label={words.filter} placeholder={words.filter} />
     <span class="sub t12" role="status">
-      {#if read !== null}{words.count(shown.length, found.length, read.flows.length)}
+      {#if response !== null}{words.count(shown.length, matchingFlows.length, response.flows.length)}
       {:else if error === null}{words.loading}{/if}
     </span>
   </div>
   {#if error !== null}<Notice kind="danger" title={error.message} text={error.fix ?? ''} urgent />{/if}
-  {#if read !== null}
+  {#if response !== null}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="flows" role="region" aria-label={words.title(name)} tabindex="0">
       <table>
@@ -75,8 +80,8 @@
         </tbody>
       </table>
     </div>
-    <p class="sub t12">{words.readOn(read.node, read.at)}</p>
-    <CommandLine command={read.command} />
+    <p class="sub t12">{words.readOn(response.node, response.at)}</p>
+    <CommandLine command={response.command} />
   {/if}
   {#snippet actions()}<Button onclick={onClose}>{pageWords.common.close}</Button>{/snippet}
 </Dialog>

@@ -18,8 +18,12 @@
   import Table from './table.svelte';
   import { tablesOf } from './tables.ts';
 
+  /**
+   * The side panel for the switch, router or port that is selected in the Network view: its actions, its properties,
+   * its tables (such as routes and ACLs), and the commands that print them.
+   */
   interface Props {
-    /** Of a switch, router or port. Another one needs a new instance of this component. */
+    /** The id of the switch, router or port. Another object needs a new instance of this component. */
     id: string;
     actions: ActionTasks;
     onTry: (node: string, command: string) => void;
@@ -37,13 +41,13 @@
   const isLive = $derived(lab.past.shown === null);
   const hops = $derived((isLive && network.trace.current?.hops) || []);
   const addWorkload = $derived(lab.recipe?.actions.find((action) => action.id === 'add-workload'));
-  /** The nodes whose failure moves a gateway. */
+  /** The nodes on which the object's gateways are active. Breaking one of them makes a gateway fail over. */
   const gatewayNodes = $derived.by(() => {
     if (object?.kind !== 'router') return [];
     const places = (object.port === null ? object.owner.ports : [object.port]).map(({ activeOn }) => activeOn);
     return [...new Set(places.flatMap((place) => (place?.runs === true ? (place.node ?? []) : [])))];
   });
-  /** Any member that can reach the databases will do. */
+  /** The node on which to run the commands. Any member that can reach OVN's databases will do. */
   const node = $derived(
     lab.live?.nodes.find(({ state, auxiliary, cut }) => state === 'running' && auxiliary === undefined && !cut)?.name,
   );
@@ -56,10 +60,10 @@
 {:else}
   {@const { kind, port } = object}
   {@const name = titleOf(rowOf(object))}
-  {@const what = networkWords.kinds[port === null ? kind : (`${kind}Port` as const)]}
+  {@const kindLabel = networkWords.kinds[port === null ? kind : (`${kind}Port` as const)]}
   <PanelHead
     title={name}
-    note={shown.northbound.answers ? what : `${what} · ${words.lastKnown}`}
+    note={shown.northbound.answers ? kindLabel : `${kindLabel} · ${words.lastKnown}`}
     onClose={() => lab.deselect()}
   >
     {#if isLive}

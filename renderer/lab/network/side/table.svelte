@@ -7,19 +7,28 @@
   import { networkWords } from '../words.ts';
   import { markOf, type Table, type TableRow } from './tables.ts';
 
+  /**
+   * One table of a logical switch, router or port in the side panel, such as its routes or ACLs. Rows that the traced
+   * packet matched are marked.
+   */
   interface Props {
     table: Table;
-    /** Of the traced packet. */
+    /** The hops of the traced packet. */
     hops: readonly Hop[];
   }
   let { table, hops }: Props = $props();
 
-  /** The lists below it should stay within reach. */
-  const most = 12;
+  /**
+   * The number of rows shown until the user asks for all, so that the tables below stay within reach. Marked rows are
+   * always shown.
+   */
+  const collapsedRowCount = 12;
   const network = getNetwork();
   const words = networkWords.side;
   let showsAll = $state(false);
-  const rows = $derived(table.rows.filter((row, index) => showsAll || index < most || markOf(row, hops) !== null));
+  const rows = $derived(
+    table.rows.filter((row, index) => showsAll || index < collapsedRowCount || markOf(row, hops) !== null),
+  );
 </script>
 
 {#snippet content(row: TableRow)}

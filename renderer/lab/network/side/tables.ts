@@ -9,26 +9,28 @@ import { networkWords } from '../words.ts';
 
 const words = networkWords.side;
 
-/** A list of the side panel. */
+/** A table in the side panel of an object of OVN's logical network, such as a router's routes. */
 export interface Table {
   readonly title: string;
   readonly note?: string;
   readonly rows: readonly TableRow[];
 }
 
+/** A row of such a table. */
 export interface TableRow {
-  /** Of the row in the Northbound, which a trace may have matched. */
+  /** The id of the row in OVN Northbound, by which a trace's matches are recognised. */
   readonly id?: string;
-  /** It drops the packets that it matches. */
+  /** Whether the rule drops the packets that it matches. */
   readonly drops?: boolean;
-  /** Id of the object that a click selects. */
+  /** The id of the object that a click selects. */
   readonly opens?: string;
-  /** Empty ones are left out. */
+  /** The cells. Empty ones are not displayed. */
   readonly cells: readonly Cell[];
-  /** A second line, as OVN has it, e.g. the match of an ACL. */
+  /** A second line with OVN's own text, e.g. the match of an ACL. */
   readonly below?: string;
 }
 
+/** A cell of such a table, with its style. */
 export interface Cell {
   readonly text: string;
   readonly tone?: Status['tone'] | 'mono' | 'leads';
@@ -37,7 +39,10 @@ export interface Cell {
 const mono = (text: string): Cell => ({ text, tone: 'mono' });
 const dim = (text: string): Cell => ({ text, tone: 'idle' });
 
-/** What the traced packet shows about a row. Null if nothing. */
+/**
+ * Returns how the traced packet relates to a row: the row matched it, dropped it, or could not be parsed by ovn-trace.
+ * Null if it is unrelated.
+ */
 export function markOf({ id = '', drops }: TableRow, hops: readonly Hop[]): 'matched' | 'drops' | 'unparsed' | null {
   if (hops.some(({ unparsed }) => unparsed?.some((rule) => rule.id === id))) return 'unparsed';
   const hop = hops.findLast(({ matched }) => matched.includes(id));
@@ -45,52 +50,53 @@ export function markOf({ id = '', drops }: TableRow, hops: readonly Hop[]): 'mat
   return drops === true && hop.state === 'dropped' ? 'drops' : 'matched';
 }
 
-/** The lists about an object. Empty ones are left out. */
+/** Builds the side panel's tables for a switch, router or port. Empty tables are omitted. */
 export function tablesOf(network: Indexed, object: NetworkObject): readonly Table[] {
-  return allTables(network, object).filter(({ rows }) => rows.length > 0);
+  return buildAllTables(network, object).filter(({ rows }) => rows.length > 0);
 }
 
-function allTables(network: Indexed, { kind, owner, port }: NetworkObject): readonly Table[] {
+function buildAllTables(network: Indexed, { kind, owner, port }: NetworkObject): readonly Table[] {
   if (kind === 'router' && port !== null) {
     const routes = owner.routes.filter((route) => route.port === port.name);
-    return [gateways(network, port), routeTable(network, owner, routes)];
+    return [gatewayTable(network, port), routeTable(network, owner, routes)];
   }
   if (kind === 'router')
     return [
-      ports(
+      portTable(
         network,
         owner.ports.map((one) => ({ kind, owner, port: one })),
       ),
-      ...owner.ports.map((one) => gateways(network, one)),
+      ...owner.ports.map((one) => gatewayTable(network, one)),
       routeTable(network, owner, owner.routes),
-      policies(owner),
-      nat(network, owner.nat),
-      balancers(network, owner.loadBalancers),
+      policyTable(owner),
+      natTable(network, owner.nat),
+      balancerTable(network, owner.loadBalancers),
     ];
   const names = new Set((port === null ? owner.ports : [port]).map(({ name }) => name));
   const groups = network.portGroups.filter((group) => group.ports.some((name) => names.has(name)));
   const acls = withIds(network.acls, owner.acls);
-  const rules = [aclTable(acls, titleOf(owner)), groupTable(network, groups), addressSets(network, acls)];
+  const rules = [aclTable(acls, titleOf(owner)), groupTable(network, groups), addressSetTable(network, acls)];
   if (port === null)
     return [
-      ports(
+      portTable(
         network,
         owner.ports.map((one) => ({ kind, owner, port: one })),
       ),
       ...rules,
-      balancers(network, owner.loadBalancers),
+      balancerTable(network, owner.loadBalancers),
     ];
   const options = Object.entries(port.options).map(([key, value]) => ({ cells: [dim(key), mono(value)] }));
-  // Other routers can have the same private address behind them.
+  // Take NAT rules only from the routers attached to this switch, because other routers can have the same private
+  // address behind them.
   const routers = owner.ports.map(({ id }) => network.peers.get(id)?.owner);
-  const own = network.routers
+  const natRules = network.routers
     .filter((router) => routers.includes(router))
     .flatMap((router) => router.nat.filter(({ logicalIp }) => port.ips.includes(logicalIp)));
-  return [{ title: words.options, rows: options }, nat(network, own), ...rules];
+  return [{ title: words.options, rows: options }, natTable(network, natRules), ...rules];
 }
 
-function ports(network: Indexed, all: readonly OwnedPort[]): Table {
-  const rows = all.map((owned): TableRow => {
+function portTable(network: Indexed, ownedPorts: readonly OwnedPort[]): Table {
+  const rows = ownedPorts.map((owned): TableRow => {
     const { kind, port } = owned;
     const status = portStatus(network, owned);
     const peer = network.peers.get(port.id);
@@ -102,7 +108,7 @@ function ports(network: Indexed, all: readonly OwnedPort[]): Table {
   return { title: words.ports, rows };
 }
 
-function gateways({ southbound, ports }: Indexed, { name, gateways, activeOn }: RouterPort): Table {
+function gatewayTable({ southbound, ports }: Indexed, { name, gateways, activeOn }: RouterPort): Table {
   const { roles } = words;
   const title = portTitle(ports, name);
   const rows = gateways.map((one): TableRow => {
@@ -136,7 +142,7 @@ function routeTable(network: Indexed, router: LogicalRouter, routes: LogicalRout
   return { title: words.routes, note: router.enabled ? '' : words.isDisabled(titleOf(router)), rows };
 }
 
-function policies(router: LogicalRouter): Table {
+function policyTable(router: LogicalRouter): Table {
   const rows = router.policies.map(({ id, priority, match, action, nextHops }) => ({
     id,
     drops: isDropping({ action }),
@@ -146,20 +152,20 @@ function policies(router: LogicalRouter): Table {
   return { title: words.policies, rows };
 }
 
-function nat(network: Indexed, rules: readonly NatRule[]): Table {
-  const arrowOf = (type: string) => (type === 'snat' ? '→' : type === 'dnat' ? '←' : '↔');
+function natTable(network: Indexed, rules: readonly NatRule[]): Table {
+  const getArrow = (type: string) => (type === 'snat' ? '→' : type === 'dnat' ? '←' : '↔');
   const rows = rules.map(({ id, type, logicalIp, externalIp, logicalPort }) => ({
     id,
     cells: [
       { text: type },
       dim(logicalPort === null ? '' : portTitle(network.ports, logicalPort)),
-      mono(`${logicalIp} ${arrowOf(type)} ${externalIp}`),
+      mono(`${logicalIp} ${getArrow(type)} ${externalIp}`),
     ],
   }));
   return { title: words.nat, rows };
 }
 
-function balancers(network: Indexed, ids: readonly string[]): Table {
+function balancerTable(network: Indexed, ids: readonly string[]): Table {
   const rows = withIds(network.loadBalancers, ids).flatMap((one): readonly TableRow[] => {
     const name = { text: titleOf(one) };
     if (one.vips.length === 0) return [{ cells: [name] }];
@@ -172,7 +178,10 @@ function balancers(network: Indexed, ids: readonly string[]): Table {
   return { title: words.balancers, rows };
 }
 
-/** OVN applies the ACLs of a port group to the whole switch, so a port has the same ones as its switch. */
+/**
+ * Builds the table of ACLs. OVN applies the ACLs of a port group to the whole switch, so a port has the same ones as
+ * its switch.
+ */
 function aclTable(acls: readonly Acl[], name: string): Table {
   const rows = inEvaluationOrder(acls).map(({ id, name, direction, priority, tier, afterLb, action, match }) => ({
     id,
@@ -193,19 +202,19 @@ function aclTable(acls: readonly Acl[], name: string): Table {
 function groupTable(network: Indexed, groups: readonly PortGroup[]): Table {
   const rows = groups.map(({ name, ports, acls }) => ({
     cells: [{ text: name }, dim(networkWords.picture.acls(acls.length))],
-    below: firstOf(ports.map((port) => portTitle(network.ports, port))),
+    below: joinFirst(ports.map((port) => portTitle(network.ports, port))),
   }));
   return { title: words.groups, rows };
 }
 
-/** Those that the ACLs use. */
-function addressSets(network: Indexed, acls: readonly Acl[]): Table {
+/** Builds the table of the address sets that these ACLs refer to. */
+function addressSetTable(network: Indexed, acls: readonly Acl[]): Table {
   const used = new Set(acls.flatMap(({ match }) => match.match(/(?<=\$)[\w.]+/g) ?? []));
   const rows = network.addressSets
     .filter(({ name }) => used.has(name))
-    .map(({ name, addresses }) => ({ cells: [{ text: name }], below: firstOf(addresses) || words.emptySet }));
+    .map(({ name, addresses }) => ({ cells: [{ text: name }], below: joinFirst(addresses) || words.emptySet }));
   return { title: words.sets, rows };
 }
 
-const firstOf = (all: readonly string[], most = 24) =>
-  [...all.slice(0, most), ...(all.length > most ? [`+${all.length - most}`] : [])].join(' ');
+const joinFirst = (items: readonly string[], maxItems = 24) =>
+  [...items.slice(0, maxItems), ...(items.length > maxItems ? [`+${items.length - maxItems}`] : [])].join(' ');

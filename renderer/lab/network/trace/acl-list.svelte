@@ -5,6 +5,10 @@
   import { networkWords } from '../words.ts';
   import { aclsAt, actionOf, resultOf } from './acl-results.ts';
 
+  /**
+   * The list in the dock's Trace tab with the ACLs of one hop's switch, in evaluation order, each with what it did to
+   * the traced packet.
+   */
   interface Props {
     network: LogicalNetwork;
     hop: Hop;
@@ -12,23 +16,26 @@
   let { network, hop }: Props = $props();
 
   const words = networkWords.trace;
-  const all = $derived(aclsAt(network, hop));
-  const matched = $derived(all.filter(({ id }) => hop.matched.includes(id)));
-  /** If an ACL has matched, only those that it competes with. */
+  const hopAcls = $derived(aclsAt(network, hop));
+  const matched = $derived(hopAcls.filter(({ id }) => hop.matched.includes(id)));
+  /**
+   * The directions to list. If an ACL has matched, only its direction is listed, because only those ACLs compete with
+   * it.
+   */
   const directions = $derived(
     ['from-lport', 'to-lport'].filter((one) =>
-      (matched.length > 0 ? matched : all).some((acl) => acl.direction === one),
+      (matched.length > 0 ? matched : hopAcls).some((acl) => acl.direction === one),
     ),
   );
-  /** The port groups of an ACL, unless its match names them. */
-  const groupsOf = ({ id, match }: Acl) =>
+  /** Describes the port groups that an ACL belongs to, except those that its match already names. */
+  const describeGroups = ({ id, match }: Acl) =>
     network.portGroups
       .flatMap(({ name, acls }) =>
         acls.includes(id) && !match.split(/[^@\w.]/).includes(`@${name}`) ? words.group(name) : [],
       )
       .join(' · ');
 
-  /** Only this list scrolls, not the page around it. */
+  /** An attachment that scrolls the matching row into view. It scrolls only this list, not the page around it. */
   function scrollTo(row: HTMLElement): () => void {
     const list = row.closest('section');
     const sizes = new ResizeObserver(() => {
@@ -47,9 +54,9 @@
       <small class="cut">{direction}</small>
     </h3>
     <ol>
-      {#each all.filter((acl) => acl.direction === direction) as acl (acl.id)}
-        {@const result = resultOf(acl, all, hop)}
-        {@const groups = groupsOf(acl)}
+      {#each hopAcls.filter((acl) => acl.direction === direction) as acl (acl.id)}
+        {@const result = resultOf(acl, hopAcls, hop)}
+        {@const groups = describeGroups(acl)}
         {@const drops = isDropping(acl)}
         <li class={result} class:drops {@attach result === 'matches' ? scrollTo : undefined}>
           <code>{acl.priority}</code>

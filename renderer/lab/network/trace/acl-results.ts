@@ -4,12 +4,12 @@ import type { Hop } from '../../../../shared/network/trace.ts';
 import { withIds } from '../objects.ts';
 import { networkWords } from '../words.ts';
 
-/** What an ACL did with a packet. `unknown`: the trace does not show whether it was evaluated. */
+/** What an ACL did with a traced packet. `unknown`: the trace does not show whether it was evaluated. */
 export type AclResult = 'matches' | 'no-match' | 'skipped' | 'unparsed' | 'unknown';
 
 /**
- * The ACLs of the switch of a hop, in the order of evaluation. Empty for other hops, and for those that the packet did
- * not reach.
+ * Lists the ACLs of a hop's switch, in evaluation order. Empty for hops that are not switches, and for those that the
+ * packet did not reach.
  */
 export function aclsAt({ switches, acls }: LogicalNetwork, hop: Hop): readonly Acl[] {
   return hop.state === 'unreached'
@@ -17,15 +17,18 @@ export function aclsAt({ switches, acls }: LogicalNetwork, hop: Hop): readonly A
     : inEvaluationOrder(withIds(acls, switches.find(({ id }) => id === hop.id)?.acls ?? []));
 }
 
-/** The action, and what moves an ACL behind others of a lower priority. */
+/**
+ * Describes an ACL's action, plus the settings (after load balancers, tier) that make it run after ACLs of a lower
+ * priority.
+ */
 export const actionOf = ({ action, afterLb, tier }: Acl): string =>
   [action, afterLb ? networkWords.side.afterLb : '', tier === 0 ? '' : networkWords.side.tier(tier)]
     .filter(Boolean)
     .join(', ');
 
 /**
- * The index of the switch whose ACLs explain the result: the last one with a matching ACL, or else with any. -1 if
- * there is none.
+ * Finds the index of the hop whose ACLs explain the trace's result: the last switch with a matching ACL, or else the
+ * last with any ACLs. Returns -1 if there is none.
  */
 export function decidingHop(network: LogicalNetwork, hops: readonly Hop[]): number {
   const withMatch = hops.findLastIndex(
@@ -37,18 +40,20 @@ export function decidingHop(network: LogicalNetwork, hops: readonly Hop[]): numb
 }
 
 /**
- * A trace only names the ACLs that matched. Of the others, those of the same stage and tier with a higher priority
- * cannot have matched, and those with a lower one were not looked at. With the same priority, OVN leaves the order
- * open.
- * @param all of the switch of this hop
+ * Infers what an ACL did with the traced packet. A trace names only the ACLs that matched. Among the others of the same
+ * stage and tier, those with a higher priority cannot have matched, and those with a lower one were not evaluated. At
+ * equal priority, OVN leaves the order undefined.
+ * @param switchAcls all ACLs of this hop's switch
  */
-export function resultOf(acl: Acl, all: readonly Acl[], hop: Hop): AclResult {
+export function resultOf(acl: Acl, switchAcls: readonly Acl[], hop: Hop): AclResult {
   if (hop.matched.includes(acl.id)) return 'matches';
   if (hop.unparsed?.some(({ id }) => id === acl.id) === true) return 'unparsed';
-  const isOut = acl.direction === 'to-lport';
-  if (isOut && hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true)
+  const isEgress = acl.direction === 'to-lport';
+  if (isEgress && hop.state === 'dropped' && hop.outPort === null && hop.stage?.startsWith('ls_in_') === true)
     return 'skipped';
-  const rivals = withIds(all, hop.matched).filter((one) => stageOf(one) === stageOf(acl) && one.tier === acl.tier);
+  const rivals = withIds(switchAcls, hop.matched).filter(
+    (one) => stageOf(one) === stageOf(acl) && one.tier === acl.tier,
+  );
   const [rival] = rivals;
   if (rival === undefined || rivals.length > 1 || rival.priority === acl.priority) return 'unknown';
   return acl.priority < rival.priority ? 'skipped' : 'no-match';

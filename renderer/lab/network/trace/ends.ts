@@ -2,7 +2,7 @@ import { titleOf, type Named, type SwitchPort } from '../../../../shared/network
 import { compareNames } from '../../../../shared/text/name-order.ts';
 import type { Indexed } from '../objects.ts';
 
-/** The ports of one switch or router that a trace can begin or end at. */
+/** The ports of one switch or router that can be the source or destination of a packet trace. */
 export interface EndGroup {
   readonly id: string;
   readonly title: string;
@@ -10,10 +10,11 @@ export interface EndGroup {
 }
 
 /**
- * A packet begins at a switch port, also at one to the outside. It goes to a port with an IP address, also of a router.
+ * Lists the choices for a trace's source and destination. The source is a switch port with addresses, which can be a
+ * port to the outside. The destination is a switch port or router port with an IP address.
  */
 export function endsOf(network: Indexed | null): Readonly<Record<'from' | 'to', readonly EndGroup[]>> {
-  const switches = (fits: (port: SwitchPort) => boolean) =>
+  const listSwitchGroups = (fits: (port: SwitchPort) => boolean) =>
     (network?.switches ?? []).map((one) => ({
       id: one.id,
       title: titleOf(one),
@@ -28,20 +29,20 @@ export function endsOf(network: Indexed | null): Readonly<Record<'from' | 'to', 
       .filter(({ networks }) => networks.length > 0)
       .map(({ id, name }) => ({ id, name, alias: network?.peers.get(id)?.owner.alias ?? name, isUp: false })),
   }));
-  const listed = (groups: readonly EndGroup[]) =>
+  const sortGroups = (groups: readonly EndGroup[]) =>
     groups
       .filter(({ ports }) => ports.length > 0)
       .map((group) => ({ ...group, ports: group.ports.toSorted((a, b) => compareNames(titleOf(a), titleOf(b))) }))
       .toSorted((a, b) => compareNames(a.title, b.title));
   return {
-    from: listed(switches(({ addresses }) => addresses.length > 0)),
-    to: [...listed(switches(({ ips }) => ips.length > 0)), ...listed(routers)],
+    from: sortGroups(listSwitchGroups(({ addresses }) => addresses.length > 0)),
+    to: [...sortGroups(listSwitchGroups(({ ips }) => ips.length > 0)), ...sortGroups(routers)],
   };
 }
 
 /**
- * The chosen port if it still exists. Otherwise the first one that is up, or the first one at all. Empty if there is
- * none.
+ * Resolves the port to use: the chosen one if it still exists, otherwise the first that is up, otherwise the first.
+ * Defaults skip the port named `except`. Returns an empty string if there is no port.
  */
 export function choiceOf(groups: readonly EndGroup[], chosen: string | null, except = ''): string {
   const ports = groups.flatMap((group) => group.ports);

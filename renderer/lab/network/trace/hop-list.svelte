@@ -3,11 +3,12 @@
   import Unbroken from '../../../parts/unbroken.svelte';
   import { networkWords } from '../words.ts';
 
+  /** The numbered hops of a traced packet in the dock's Trace tab. A click selects a hop. */
   interface Props {
     hops: readonly Hop[];
-    /** The index of the hop at which the answer begins. */
+    /** The index of the first hop of the reply. */
     answerAt: number;
-    /** Index of the selected hop, or -1. */
+    /** The index of the hop whose ACLs are shown, or -1. */
     explained: number;
     onChoose: (hop: Hop, index: number) => void;
   }
@@ -15,7 +16,10 @@
 
   const words = networkWords.trace;
 
-  /** In a low dock, the hop that matters would be out of sight. Rows wrap anew with each size of the list. */
+  /**
+   * An attachment that keeps the last reached hop in view, which a short dock would otherwise hide. It runs on every
+   * resize, because rows then wrap differently.
+   */
   function scrollToEnd(list: HTMLElement): () => void {
     const end = hops.findLastIndex(({ state }) => state !== 'unreached');
     const sizes = new ResizeObserver(() => {

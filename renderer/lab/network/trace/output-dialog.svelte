@@ -7,6 +7,7 @@
   import Dialog from '../../../parts/dialog.svelte';
   import { networkWords } from '../words.ts';
 
+  /** The dialog that shows the raw output of `ovn-trace` for the last trace, and the command that produced it. */
   interface Props {
     simulation: NonNullable<Trace['simulation']>;
     onClose: () => void;

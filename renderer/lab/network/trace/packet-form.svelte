@@ -5,6 +5,10 @@
   import type { EndGroup } from './ends.ts';
   import type { TraceState } from './trace-state.svelte.ts';
 
+  /**
+   * The form in the dock's Trace tab that describes a packet (source, destination and protocol), and traces it or also
+   * sends it for real.
+   */
   interface Props {
     trace: TraceState;
   }
@@ -14,7 +18,8 @@
 
   function onsubmit(event: SubmitEvent): void {
     event.preventDefault();
-    // The buttons stay enabled meanwhile, since a disabled one would lose the focus.
+    // Ignore a submit while a trace is running. The buttons are not disabled, because a disabled button loses the
+    // focus.
     if (trace.running === null) void trace.run(event.submitter?.getAttribute('value') === 'send' ? 'send' : undefined);
   }
 </script>

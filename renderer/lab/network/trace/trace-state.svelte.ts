@@ -4,15 +4,18 @@ import type { LabState } from '../../lab-state.svelte.ts';
 import type { Indexed } from '../objects.ts';
 import { choiceOf, endsOf } from './ends.ts';
 
-/** A trace, with the network that it went through. */
+/** A completed trace, with the network that it was computed on. */
 export interface Traced {
   readonly trace: Trace;
   readonly network: Indexed;
-  /** All that its result depends on, as a text. */
+  /** Everything that the result depends on, serialised, so that a later change can be detected. */
   readonly basis: string;
 }
 
-/** The packet that the user has chosen, and its last trace. */
+/**
+ * The state of the dock's Trace tab: the packet that the user has described, and its last trace through OVN's logical
+ * network.
+ */
 export class TraceState {
   #from = $state<string | null>(null);
   #to = $state<string | null>(null);
@@ -21,23 +24,24 @@ export class TraceState {
   #running = $state.raw<{ readonly sends: boolean; readonly stop: AbortController } | null>(null);
   readonly #basis: string;
   /**
-   * The user has asked only the rules. That holds while the sender is unbound, since any other trace would end there.
+   * Whether the user chose to evaluate only the rules. That choice persists while the source port is unbound, because
+   * any other trace would end there.
    */
-  #asksRules = false;
+  #isRulesOnly = false;
 
   readonly ends: ReturnType<typeof endsOf>;
-  /** The destination if `to` is empty. */
+  /** The destination address, used if `to` is empty. */
   address = $state('');
   protocol = $state<TraceInput['protocol']>('icmp');
   port = $state<number | null>(80);
 
   constructor(
     private readonly lab: LabState,
-    private readonly networkOf: () => Indexed | null,
+    private readonly getLiveNetwork: () => Indexed | null,
   ) {
-    this.ends = $derived(endsOf(networkOf()));
+    this.ends = $derived(endsOf(getLiveNetwork()));
     const rows = $derived.by(() => {
-      const network = networkOf();
+      const network = getLiveNetwork();
       if (network === null) return '';
       const { switches, routers, portGroups, addressSets, acls, loadBalancers } = network;
       return JSON.stringify([switches, routers, portGroups, addressSets, acls, loadBalancers]);
@@ -48,7 +52,7 @@ export class TraceState {
     this.#basis = $derived(`${tunnels} ${rows}`);
   }
 
-  /** The name of a port. Empty if there is none. */
+  /** The name of the source port, or empty if there is none. */
   get from(): string {
     return choiceOf(this.ends.from, this.#from);
   }
@@ -56,7 +60,7 @@ export class TraceState {
     this.#from = name;
   }
 
-  /** The name of a port. Empty for a typed address. */
+  /** The name of the destination port, or empty for a typed address. */
   get to(): string {
     return this.#to === '' ? '' : choiceOf(this.ends.to, this.#to, this.from);
   }
@@ -67,36 +71,36 @@ export class TraceState {
   get last(): Traced | null {
     return this.#last;
   }
-  /** Whether the network is no longer the one of the last trace. */
+  /** Whether the network has changed since the last trace. */
   get isOutdated(): boolean {
     return this.#last !== null && this.#last.basis !== this.#basis;
   }
-  /** The last trace, as long as it is true. */
+  /** The last trace, or null if there is none or it is outdated. */
   get current(): Trace | null {
     return this.isOutdated ? null : (this.#last?.trace ?? null);
   }
   get error(): WireError | null {
     return this.#error;
   }
-  /** Null unless a trace is running. */
+  /** The running trace, or null. `sends` tells whether the packet is also sent for real. */
   get running(): { readonly sends: boolean } | null {
     return this.#running;
   }
 
   /**
-   * Traces the chosen packet in the present network, instead of one that is still being traced.
-   * @param how `send`: also for real. `rules`: as if all ports were bound
+   * Traces the chosen packet through the current network, and cancels a trace that is still running.
+   * @param mode `send` also sends the packet for real, and `rules` treats all ports as bound
    */
-  async run(how?: 'send' | 'rules'): Promise<void> {
-    const sends = how === 'send';
+  async run(mode?: 'send' | 'rules'): Promise<void> {
+    const sends = mode === 'send';
     const { lab, from, protocol, port } = this;
-    const [network, basis, to] = [this.networkOf(), this.#basis, this.to || this.address.trim()];
+    const [network, basis, to] = [this.getLiveNetwork(), this.#basis, this.to || this.address.trim()];
     if (network === null) return;
     const sender = network.ports.get(from);
     const isUnbound = sender?.kind === 'switch' && sender.port.state === 'unbound';
-    this.#asksRules = how === 'rules' || (this.#asksRules && isUnbound);
+    this.#isRulesOnly = mode === 'rules' || (this.#isRulesOnly && isUnbound);
     this.clear();
-    // The defaults must not change while their result is shown.
+    // Pin the default ports, so that they do not change while their result is shown.
     [this.#from, this.#to] = [from, this.to];
     lab.past.live();
     lab.showCanvas('network');
@@ -107,7 +111,7 @@ export class TraceState {
       to,
       protocol,
       ...(protocol === 'icmp' || port === null ? {} : { port }),
-      ...(this.#asksRules && !sends && { rules: true }),
+      ...(this.#isRulesOnly && !sends && { rules: true }),
     };
     try {
       const trace = await lab.client.call('network.trace', { lab: lab.name, ...packet, send: sends }, stop.signal);

@@ -15,6 +15,7 @@
   import OutputDialog from './output-dialog.svelte';
   import PacketForm from './packet-form.svelte';
 
+  // The dock's Trace tab for OVN labs: the packet form, the verdict, the hops of the packet, and the ACLs of one hop.
   const lab = getLab();
   const network = getNetwork();
   const { trace } = network;
@@ -24,12 +25,15 @@
   let showsOutput = $state(false);
   const last = $derived(trace.last);
   const marks = { works: 'ok', fails: 'danger', unknown: 'warn' } as const;
-  /** The way back only gets rows if there is something to see. */
+  /** The hops to list. Those of the reply are included only if it stops somewhere. */
   const hops = $derived.by(() => {
-    const { hops: there = [], answer = [] } = last?.trace ?? {};
-    return stopOf(answer) === undefined ? there : [...there, ...answer];
+    const { hops: outbound = [], answer = [] } = last?.trace ?? {};
+    return stopOf(answer) === undefined ? outbound : [...outbound, ...answer];
   });
-  /** The user can choose another hop, until the next trace. */
+  /**
+   * The index of the hop whose ACLs are shown. It defaults to the deciding hop, and the user can override it until the
+   * next trace.
+   */
   let explained = $derived.by(() => {
     if (last === null) return -1;
     const stop = stopOf(last.trace.answer);
@@ -39,7 +43,7 @@
     const hop = hops[explained];
     return last !== null && hop !== undefined && aclsAt(last.network, hop).length > 0 ? hop : undefined;
   });
-  const unread = $derived(
+  const noNetworkText = $derived(
     network.error?.message ?? networkWords.view[lab.live?.logical.nb.answers === true ? 'loading' : 'noResponseYet'],
   );
 </script>
@@ -101,7 +105,7 @@
       <Mark kind="danger" size={14} /><span><RichText text={`${trace.error.message} ${trace.error.fix ?? ''}`} /></span>
     </p>
   {:else if trace.running === null}
-    <p class="hint">{network.live === null ? unread : trace.from === '' ? words.noPorts : words.hint}</p>
+    <p class="hint">{network.live === null ? noNetworkText : trace.from === '' ? words.noPorts : words.hint}</p>
   {/if}
 </div>
 
