@@ -15,8 +15,11 @@ import { masterIp } from './commands.ts';
 import { haproxyConfig, type BalancedServer, type ServerCheck } from './haproxy-config.ts';
 import type { PacemakerSettings } from './settings.ts';
 
-/** Name of the node with HAProxy, which is also the role in its label, and the folder of its image. */
+/**
+ * The name of the auxiliary node that runs HAProxy in front of the databases. It is also the role in that node's label.
+ */
 export const balancer = 'balancer';
+/** The folder of the balancer's image. */
 export const balancerImage = 'haproxy';
 
 /** HAProxy's backends, with the names in its configuration. */
@@ -30,20 +33,20 @@ export const hasBalancer = ({ settings }: Pick<LabRequest, 'settings'>): boolean
 
 export const isBalancer = ({ labels }: Pick<FoundNode, 'labels'>): boolean => auxiliaryRole(labels) === balancer;
 
-/** Titles of the actions that replace HAProxy's check by one that is too weak, and back. */
+/** The titles of the two actions that replace HAProxy's health check with one that is too weak, and restore it. */
 export const plainCheck = 'Let HAProxy only connect';
 export const transactCheck = 'Let HAProxy check for the active server';
 
-/** The nodes of a lab without the balancer, which is not a member of the cluster. */
+/** Returns the nodes of a lab without the balancer, which is not a member of the cluster. */
 export function membersOf(found: Found): Found {
   return { ...found, nodes: found.nodes.filter((node) => !isBalancer(node)) };
 }
 
 /**
- * Only a network: no capabilities, and an unprivileged user. It uses 10 MiB and eight processes when idle. Terminals
- * need some processes too.
+ * Declares the balancer's container: one network, no capabilities, and an unprivileged user. It uses 10 MiB and eight
+ * processes when idle. Terminals need some processes too.
  */
-const kind = (image: string): NodeKind => ({
+const balancerKind = (image: string): NodeKind => ({
   image,
   needs: [],
   pids: 128,
@@ -53,12 +56,12 @@ const kind = (image: string): NodeKind => ({
 const memoryMiB = 128;
 
 /**
- * The node of the balancer. It has the address that clients and backups connect to.
- * @throws LabError 'internal' without the tag of its image
+ * Builds the node specification of the balancer. It has the address that clients and backups connect to.
+ * @throws LabError 'internal' if its image has no tag
  */
 export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
   const place = { node: balancer, number: 0, address: { mgmt: masterIp(lab.subnets, settings) } };
-  return { ...nodeSpec(lab.request, place, kind(balancerTag(lab))), memoryMiB };
+  return { ...nodeSpec(lab.request, place, balancerKind(balancerTag(lab))), memoryMiB };
 }
 
 export function balancerTag({ otherImages }: Pick<Lab, 'otherImages'>): string {
@@ -70,31 +73,32 @@ export function balancerTag({ otherImages }: Pick<Lab, 'otherImages'>): string {
 const config = '/etc/haproxy/haproxy.cfg';
 
 /**
- * Writes HAProxy's configuration.
- * @param more `reload`: HAProxy is running; it keeps its current connections for 5 s. `before`: the nodes in the
- *   configuration that is written if the step is undone
+ * A step that writes HAProxy's configuration with these nodes as servers.
+ * @param options `reload`: whether HAProxy is running and must reload; it keeps its current connections for 5 s.
+ *   `before`: the nodes of the configuration that a rollback restores
  */
 export function configureStep(
   title: string,
   nodes: readonly string[],
   subnets: OvnSubnets,
   settings: PacemakerSettings,
-  more: { id?: string; check?: ServerCheck; reload: boolean; before?: readonly string[] },
+  options: { id?: string; check?: ServerCheck; reload: boolean; before?: readonly string[] },
 ): Step {
-  const { id = 'balancer', check = 'transact', reload, before } = more;
-  const configured = (names: readonly string[]) => configure(serversOf(names, subnets), settings, check, reload);
+  const { id = 'balancer', check = 'transact', reload, before } = options;
+  const configured = (names: readonly string[]) => configure(listServers(names, subnets), settings, check, reload);
   return commandsStep(id, title, [configured(nodes)], {
     timeout: 30_000,
-    note: noteOf[check],
+    note: checkNotes[check],
     ...(before === undefined ? {} : { undo: configured(before) }),
   });
 }
 
-const serversOf = (nodes: readonly string[], subnets: OvnSubnets): readonly BalancedServer[] =>
+const listServers = (nodes: readonly string[], subnets: OvnSubnets): readonly BalancedServer[] =>
   nodes.map((node) => ({ name: node, address: placeOf(node, subnets).address.mgmt }));
 
 /**
- * HAProxy checks the new configuration before it replaces the old one. Without a configuration, HAProxy does not start.
+ * Builds the commands that install a configuration. HAProxy validates it before it replaces the old one, because
+ * HAProxy does not start without a configuration.
  */
 const configure = (
   servers: readonly BalancedServer[],
@@ -108,31 +112,35 @@ const configure = (
   ...(reload ? [on(balancer, 'sv', '2', 'haproxy')] : []),
 ];
 
-const noteOf: Readonly<Record<ServerCheck, string>> = {
+const checkNotes: Readonly<Record<ServerCheck, string>> = {
   transact:
     'The documentation of OVN says that backups do not listen. They do if they were started before any server was promoted. HAProxy therefore sends each server a delete that matches nothing: the active one returns 0, a backup refuses.',
   connect: 'This would work if backups did not listen: every server that accepts a connection counts as active.',
 };
 
-/** @throws LabError 'node/not-running' if the configuration of the balancer cannot be changed */
+/**
+ * Checks that the balancer runs, if the lab has one, so that its configuration can be changed.
+ * @throws LabError 'node/not-running' if it does not
+ */
 export function refuseWithoutBalancer(request: LabRequest, { nodes }: Found): void {
   if (!hasBalancer(request)) return;
-  const found = nodes.find(isBalancer);
-  if (found?.state === 'running') return;
-  const state = found === undefined ? 'is gone' : found.state === 'paused' ? 'is paused' : 'does not run';
+  const balancerFound = nodes.find(isBalancer);
+  if (balancerFound?.state === 'running') return;
+  const state =
+    balancerFound === undefined ? 'is gone' : balancerFound.state === 'paused' ? 'is paused' : 'does not run';
   throw new LabError('node/not-running', `${balancer} ${state}, but its configuration must be changed.`, {
     fix:
-      found?.state === 'paused'
+      balancerFound?.state === 'paused'
         ? `Resume ${balancer}.`
-        : found === undefined
+        : balancerFound === undefined
           ? 'Finish the lab.'
           : `Start ${balancer}.`,
   });
 }
 
 /**
- * haproxy.cfg for the current members, as a deploy writes it. An action may have replaced it temporarily. Empty for a
- * lab without a load balancer.
+ * Returns haproxy.cfg for the current members, as a deploy writes it, for the user to view. An action may have replaced
+ * it temporarily. Returns nothing for a lab without a load balancer.
  */
 export function balancerDocuments(
   request: LabRequest,
@@ -144,7 +152,7 @@ export function balancerDocuments(
   const names = membersOf(found)
     .nodes.map(({ node }) => node)
     .toSorted(compareNames);
-  const text = haproxyConfig(serversOf(names, subnets), settings, 'transact');
-  const note = `Written by the deploy for all members. "${plainCheck}" replaces it until "${transactCheck}" runs, or a node is added or removed. ${noteOf.transact}`;
+  const text = haproxyConfig(listServers(names, subnets), settings, 'transact');
+  const note = `Written by the deploy for all members. "${plainCheck}" replaces it until "${transactCheck}" runs, or a node is added or removed. ${checkNotes.transact}`;
   return [{ name: 'haproxy.cfg', node: balancer, text, note }];
 }

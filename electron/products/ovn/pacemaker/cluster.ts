@@ -6,20 +6,20 @@ import { commandsStep, on } from '../../../core/recipes/commands.ts';
 import { authorise, makePassword, openPcsd, pcs, waitForCib } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
-const conf = '/etc/corosync/corosync.conf';
+const corosyncConf = '/etc/corosync/corosync.conf';
 /**
- * By what it says the pcs of one node is known to the pcsd of another, in base64: 36 letters, for pcsd's Ruby half
- * sends no `=`, `+` or `/` that is understood.
+ * The file with the token by which pcs on one node authenticates to pcsd on another. pcs sends it in base64. It has 36
+ * characters, because pcsd's Ruby half does not pass on `=`, `+` or `/` intact.
  */
-const token = '/var/lib/pcsd/token';
-const keys = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/lib/pcsd/pcs_users.conf'];
+const tokenFile = '/var/lib/pcsd/token';
+const keyFiles = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/lib/pcsd/pcs_users.conf'];
 
 /**
- * The keys of a new cluster are created on one node and copied: Corosync's key, and one token that lets pcs on any node
- * control all nodes. With a password, pcs would request a token from pcsd on every node, and starting pcsd takes 3 s of
- * processor time each.
+ * Plans the creation of a new cluster's keys on one node, and their copying to the others: Corosync's key, and one
+ * token that lets pcs on any node control all nodes. With a password, pcs would request a token from pcsd on every
+ * node, and starting pcsd takes 3 s of processor time each.
  */
-function keySteps(by: string, places: readonly OvnPlace[]): readonly Step[] {
+function keySteps(executingNode: string, places: readonly OvnPlace[]): readonly Step[] {
   const hosts = places.flatMap((place) => [place.node, `addr=${place.address.mgmt}`]);
   return [
     commandsStep(
@@ -27,17 +27,25 @@ function keySteps(by: string, places: readonly OvnPlace[]): readonly Step[] {
       'Create the keys of the cluster',
       [
         [
-          on(by, 'corosync-keygen', '-l'),
-          on(by, 'dd', 'if=/proc/sys/kernel/random/uuid', `of=${token}`, 'bs=36', 'count=1', 'status=none'),
-          pcs(by, 'pcsd accept_token', token),
-          pcs(by, 'host auth', ...hosts, '--token', token),
+          on(executingNode, 'corosync-keygen', '-l'),
+          on(
+            executingNode,
+            'dd',
+            'if=/proc/sys/kernel/random/uuid',
+            `of=${tokenFile}`,
+            'bs=36',
+            'count=1',
+            'status=none',
+          ),
+          pcs(executingNode, 'pcsd accept_token', tokenFile),
+          pcs(executingNode, 'host auth', ...hosts, '--token', tokenFile),
         ],
       ],
       {
         note: 'With `pcs host auth … -u hacluster` and the password of that user, every node would get its own token.',
       },
     ),
-    ...copySteps('copy-keys', 'the keys', by, places, keys),
+    ...copySteps('copy-keys', 'the keys', executingNode, places, keyFiles),
   ];
 }
 
@@ -54,55 +62,61 @@ function copySteps(
 }
 
 /**
- * For nodes that join: sets a password on each, then lets pcs on all nodes of the cluster control them
- * (`pcs host auth`).
+ * Plans the authentication of nodes that join: sets a password on each, then lets pcs on all nodes of the cluster
+ * control them (`pcs host auth`).
  */
-export function authSteps(by: string, places: readonly OvnPlace[]): readonly Step[] {
+export function authSteps(executingNode: string, places: readonly OvnPlace[]): readonly Step[] {
   const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
   return [
-    commandsStep(`password${suffix}`, 'Generate a password for hacluster, the user of pcs', [[makePassword(by)]], {
-      asNodesStart: true,
-    }),
+    commandsStep(
+      `password${suffix}`,
+      'Generate a password for hacluster, the user of pcs',
+      [[makePassword(executingNode)]],
+      {
+        asNodesStart: true,
+      },
+    ),
     commandsStep(
       `pcsd${suffix}`,
       'Set the password and wait for pcsd',
       places.map(({ node }) => openPcsd(node)),
     ),
     commandsStep(`auth${suffix}`, `Let pcs control ${places.map(({ node }) => node).join(', ')}`, [
-      [authorise(by, places)],
+      [authorise(executingNode, places)],
     ]),
   ];
 }
 
 /**
- * Corosync's configuration is created on one node and copied ("Local only mode" in pcs(8)). Without `--corosync_conf`,
- * pcsd on every node would run pcs four times, which takes 13 s of processor time for three nodes. The configuration
- * comes last, because a node that has it is a member.
- * @param ran whether the nodes ran before, so that an incomplete configuration may exist
+ * Plans the setup of a new Corosync cluster. Its configuration is created on one node and copied ("Local only mode" in
+ * pcs(8)). Without `--corosync_conf`, pcsd on every node would run pcs four times, which takes 13 s of processor time
+ * for three nodes. The configuration is copied last, because a node that has it is a member.
+ * @param hasRunBefore whether the nodes have run before, so that an incomplete configuration may exist
  */
 export function setupSteps(
   { name }: LabRequest,
-  by: string,
+  executingNode: string,
   places: readonly OvnPlace[],
   settings: PacemakerSettings,
-  ran: boolean,
+  hasRunBefore: boolean,
 ): readonly Step[] {
   const nodes = places.map(({ node }) => node);
-  const local = ['--corosync_conf', conf, ...(ran ? ['--overwrite'] : [])];
+  const local = ['--corosync_conf', corosyncConf, ...(hasRunBefore ? ['--overwrite'] : [])];
   return [
-    ...keySteps(by, places),
+    ...keySteps(executingNode, places),
     commandsStep(
       'setup',
       'Set up the cluster',
-      [[pcs(by, 'cluster setup', name, ...nodes, 'totem', `token=${settings.token}`, ...local)]],
+      [[pcs(executingNode, 'cluster setup', name, ...nodes, 'totem', `token=${settings.token}`, ...local)]],
       { ...(nodes.length > 2 ? {} : { note: 'With two nodes, pcs sets two_node: one node alone has quorum.' }) },
     ),
-    ...shareSteps(by, nodes),
+    ...shareSteps(executingNode, nodes),
   ];
 }
 
 /**
- * Nodes in the configuration of the others that have no configuration themselves, because copying it was interrupted.
+ * Lists the nodes that are in the other nodes' Corosync configuration but have none themselves, because copying it was
+ * interrupted.
  */
 export function withoutFile({ view }: LabNow, configured: ReadonlySet<string>): readonly string[] {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
@@ -113,16 +127,19 @@ export function withoutFile({ view }: LabNow, configured: ReadonlySet<string>): 
 }
 
 /** Copies Corosync's configuration to nodes that already have the keys. */
-export const shareSteps = (by: string, to: readonly string[]): readonly Step[] =>
+export const shareSteps = (executingNode: string, to: readonly string[]): readonly Step[] =>
   copySteps(
     'share',
     "Corosync's configuration",
-    by,
+    executingNode,
     to.map((node) => ({ node })),
-    [conf],
+    [corosyncConf],
   );
 
-/** Starts Corosync and Pacemaker, now and whenever the node starts. Does nothing if they are running. */
+/**
+ * A step that starts Corosync and Pacemaker, and enables them for every later start of the node. It does nothing if
+ * they are running.
+ */
 export function startStep(nodes: readonly string[]): StepOf<'commands'> {
   const suffix = nodes.length === 1 ? `:${nodes[0]}` : '';
   const systemctl = (node: string, verb: string) => on(node, 'systemctl', verb, 'corosync', 'pacemaker');
@@ -134,27 +151,30 @@ export function startStep(nodes: readonly string[]): StepOf<'commands'> {
   );
 }
 
-/** Set as soon as Pacemaker accepts them. On its first start it otherwise waits 20 s for the DC of another node. */
-export function propertiesStep(by: string, { noQuorumPolicy }: PacemakerSettings): Step {
+/**
+ * A step that sets the cluster properties as soon as Pacemaker accepts them. On its first start, Pacemaker would
+ * otherwise wait 20 s for the Designated Controller (DC) of another node.
+ */
+export function propertiesStep(executingNode: string, { noQuorumPolicy }: PacemakerSettings): Step {
   const properties = { 'dc-deadtime': '2s', 'stonith-enabled': 'false', 'no-quorum-policy': noQuorumPolicy };
   const set = ([name, value]: readonly [string, string]) =>
-    on(by, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
+    on(executingNode, 'crm_attribute', '--type', 'crm_config', '--name', name, '--update', value);
   return commandsStep(
     'properties',
     'Set the properties of the cluster',
-    [[waitForCib(by), ...Object.entries(properties).map(set)]],
+    [[waitForCib(executingNode), ...Object.entries(properties).map(set)]],
     {
       note: 'The nodes wait 2 s for a DC instead of 20 s. Fencing is off, because a lab has no fence device and nothing would start. `pcs property set` does the same.',
     },
   );
 }
 
-/** Adds a node to Corosync's configuration on all nodes, copies the keys to it, and starts it. */
-export function joinStep(by: string, { node }: OvnPlace): StepOf<'commands'> {
+/** A step that adds a node to Corosync's configuration on all nodes, copies the keys to it, and starts it. */
+export function joinStep(executingNode: string, { node }: OvnPlace): StepOf<'commands'> {
   return commandsStep(
     `join:${node}`,
     `Add ${node} to the cluster`,
-    [[pcs(by, 'cluster node add', node, '--start', '--enable')]],
+    [[pcs(executingNode, 'cluster node add', node, '--start', '--enable')]],
     { timeout: 180_000 },
   );
 }

@@ -4,37 +4,45 @@ import { workloadPort } from '../workloads/demo-ports.ts';
 import { on } from '../../../core/recipes/commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 
-/** Names of the resources, as in OVN's documentation. */
+/** The name of the Pacemaker resource for OVN's databases, as in OVN's documentation. */
 export const resource = 'ovndb_servers';
+/** The name of the promotable clone of that resource. */
 export const clone = 'ovndb_servers-master';
+/** The name of the resource for the virtual IP address. */
 export const virtualIp = 'VirtualIP';
 
-/** `pcs` with the words of a line, and further arguments that may contain spaces. */
-export const pcs = (node: string, line: string, ...more: readonly Word[]): NodeCommand =>
-  on(node, 'pcs', ...line.split(' '), ...more);
+/** Builds a `pcs` command from a line that is split at spaces, and further arguments that may contain spaces. */
+export const pcs = (node: string, line: string, ...extraArgs: readonly Word[]): NodeCommand =>
+  on(node, 'pcs', ...line.split(' '), ...extraArgs);
 
-/** The address that clients connect to. */
+/** Returns the address that clients connect to: the virtual IP address, or that of the balancer. */
 export const masterIp = (subnets: OvnSubnets, { masterIp: host }: PacemakerSettings) => `${subnets.mgmt}.${host}`;
 
-/** Where clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
+/** Returns the remotes at which clients find the Northbound and the Southbound, e.g. `tcp:172.28.31.100:6641`. */
 export const remotes = (ip: string, { nbPort, sbPort, nbProtocol, sbProtocol }: PacemakerSettings) => ({
   nb: `${nbProtocol}:${ip}:${nbPort}`,
   sb: `${sbProtocol}:${ip}:${sbPort}`,
 });
 
-/** Generates the password of pcs's user. Only `pcs host auth` needs it. */
+/**
+ * Builds a command that generates and captures a password for hacluster, the user of pcs. Only `pcs host auth` needs
+ * it.
+ */
 export const makePassword = (node: string): NodeCommand => ({
   ...on(node, 'cat', '/proc/sys/kernel/random/uuid'),
   capture: { name: 'hacluster', secret: true },
 });
 
-/** Sets the password, and waits until pcsd on the node accepts requests. */
+/** Builds the commands that set that password on a node, and wait until its pcsd accepts requests. */
 export const openPcsd = (node: string): readonly NodeCommand[] => [
   { ...on(node, 'chpasswd'), stdin: ['hacluster:', { captured: 'hacluster' }] },
   on(node, 'socat', '-u', 'OPEN:/dev/null', 'TCP:127.0.0.1:2224,retry=1000,interval=0.02'),
 ];
 
-/** Lets pcs on one node control others. The password is read from stdin, because `ps` shows arguments. */
+/**
+ * Builds the command that lets pcs on one node control others. The password is read from stdin, because `ps` shows
+ * arguments.
+ */
 export const authorise = (node: string, places: readonly OvnPlace[]): NodeCommand => ({
   ...pcs(
     node,
@@ -46,8 +54,8 @@ export const authorise = (node: string, places: readonly OvnPlace[]): NodeComman
 });
 
 /**
- * Waits up to 30 s until Pacemaker has its configuration. Looking for its socket first takes less processor time than
- * asking.
+ * Builds a command that waits up to 30 s until Pacemaker serves its configuration, the CIB. Checking for its socket
+ * first takes less processor time than a query.
  */
 export const waitForCib = (node: string): NodeCommand =>
   on(
@@ -57,20 +65,23 @@ export const waitForCib = (node: string): NodeCommand =>
   );
 
 /**
- * Makes Pacemaker on one node forget a removed node, and repeats this for up to 30 s until it worked.
- * `crm_node --remove` sends its request to the controller without waiting for an answer (Pacemaker 2.1.5): 12 of 20
- * requests were lost, and pcs runs the same command. A node that a controller still knows returns to the configuration
- * with the next change of membership.
+ * Builds a command that makes Pacemaker on one node forget a removed node, retrying for up to 30 s. `crm_node --remove`
+ * sends its request to the controller without waiting for a response (Pacemaker 2.1.5): 12 of 20 requests were lost,
+ * and pcs runs the same command. A node that a controller still knows returns to the configuration with the next change
+ * of membership.
  */
-export const forgetMember = (by: string, node: string): NodeCommand =>
+export const forgetMember = (executingNode: string, node: string): NodeCommand =>
   on(
-    by,
+    executingNode,
     ...['timeout', '30', 'sh', '-c'],
     'until crm_node --force --remove "$1" && ! crm_node --list | grep -w "$1"; do sleep 0.2; done',
     ...['sh', node],
   );
 
-/** Configures a node as a chassis that connects to the virtual IP address. With `demo`, also adds its workload port. */
+/**
+ * Builds the command that configures a node as a chassis that connects to the virtual IP address. With the setting
+ * `demo`, it also adds the node's workload port.
+ */
 export function chassisSettings(place: OvnPlace, ip: string, settings: PacemakerSettings): NodeCommand {
   const { nb, sb } = remotes(ip, settings);
   return on(
@@ -87,6 +98,9 @@ export function chassisSettings(place: OvnPlace, ip: string, settings: Pacemaker
   );
 }
 
-/** Daemons that are clients of the databases. After `sv up` they also start with the node. */
+/**
+ * Lists the runit services that are clients of the databases and that Pacemaker does not manage. After `sv up` they
+ * also start with the node.
+ */
 export const clients = ({ manageNorthd }: PacemakerSettings): readonly string[] =>
   manageNorthd ? ['ovn-controller'] : ['ovn-northd', 'ovn-controller'];

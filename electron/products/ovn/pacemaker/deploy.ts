@@ -27,37 +27,46 @@ import { noConsent } from '../../../core/recipes/losses.ts';
 import { tlsSteps } from './tls.ts';
 
 /**
- * Sets up the cluster as in the documentation of pcs, or finishes an incomplete one. Existing configuration is kept.
+ * Plans the deploy of a Pacemaker lab as in the documentation of pcs, or the completion of an interrupted one. Existing
+ * configuration is kept.
  */
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readSettings(request);
   const places = requestedNodes(request, membersOf(lab.found)).map((node) => placeOf(node, subnets));
   const configured = configuredOf(lab);
-  const without = withoutFile(lab, configured);
-  const first = places.find(({ node }) => configured.has(node) && !without.includes(node)) ?? places[0];
+  const nodesWithoutConf = withoutFile(lab, configured);
+  const first = places.find(({ node }) => configured.has(node) && !nodesWithoutConf.includes(node)) ?? places[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const lacking = places.filter(({ node }) => !configured.has(node));
-  const ran = membersOf(lab.found).nodes.some(({ state }) => state !== 'created');
+  const unconfiguredNodes = places.filter(({ node }) => !configured.has(node));
+  const hasRunBefore = membersOf(lab.found).nodes.some(({ state }) => state !== 'created');
   const names = places.map(({ node }) => node);
-  const balances = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
-  const prepare = (runs: boolean) =>
-    prepareSteps(first.node, masterIp(subnets, settings), settings, runs, runs ? lab.view : null);
+  const hasBalancerStarted = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
+  const prepare = (isClusterRunning: boolean) =>
+    prepareSteps(
+      first.node,
+      masterIp(subnets, settings),
+      settings,
+      isClusterRunning,
+      isClusterRunning ? lab.view : null,
+    );
   const health = healthStep(names, settings.demo);
   return [
     ...(configured.size === 0 ? [] : returnSteps(lab.view, names, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.balanced ? [balancerImageStep(lab)] : []),
     allNodesStep(lab, settings, places),
-    ...tlsSteps(settings, lacking, configured.size === 0),
-    ...(lacking.length === 0 || configured.size === 0 ? [] : authSteps(first.node, lacking)),
+    ...tlsSteps(settings, unconfiguredNodes, configured.size === 0),
+    ...(unconfiguredNodes.length === 0 || configured.size === 0 ? [] : authSteps(first.node, unconfiguredNodes)),
     ...(configured.size === 0
-      ? [...setupSteps(request, first.node, places, settings, ran), ...prepare(false), startStep(names)]
-      : [...shareSteps(first.node, without), startStep(names.filter((node) => configured.has(node)))]),
+      ? [...setupSteps(request, first.node, places, settings, hasRunBefore), ...prepare(false), startStep(names)]
+      : [...shareSteps(first.node, nodesWithoutConf), startStep(names.filter((node) => configured.has(node)))]),
     propertiesStep(first.node, settings),
-    ...(configured.size === 0 ? [] : [...lacking.map((place) => joinStep(first.node, place)), ...prepare(true)]),
+    ...(configured.size === 0
+      ? []
+      : [...unconfiguredNodes.map((place) => joinStep(first.node, place)), ...prepare(true)]),
     ...(settings.balanced
-      ? [configureStep('Configure the servers in HAProxy', names, subnets, settings, { reload: balances })]
+      ? [configureStep('Configure the servers in HAProxy', names, subnets, settings, { reload: hasBalancerStarted })]
       : []),
     pushStep(first.node),
     promotedStep(first.node, names, masterIp(subnets, settings), settings),
@@ -81,51 +90,53 @@ function balancerImageStep(lab: OvnLab): Step {
   };
 }
 
-/** Starts all nodes in one step, so a lab with a node that was never started was never set up. */
+/** A step that starts all nodes at once. A lab with a node that was never started has therefore never been set up. */
 function allNodesStep(lab: OvnLab, settings: PacemakerSettings, places: readonly OvnPlace[]): Step {
   const nodes = places.map((place) => nodeSpec(lab.request, place, pacemakerNode(lab.request, lab.image)));
-  const beside = settings.balanced ? ` and the ${balancer}` : '';
+  const balancerSuffix = settings.balanced ? ` and the ${balancer}` : '';
   return {
     kind: 'nodes',
     id: 'nodes',
-    title: `Start ${places.length} nodes${beside}`,
+    title: `Start ${places.length} nodes${balancerSuffix}`,
     timeout: 120_000,
     nodes: settings.balanced ? [...nodes, balancerSpec(lab, settings)] : nodes,
   };
 }
 
 /**
- * Nodes in Corosync's configuration, according to those that respond.
- * @throws LabError 'source/silent' if a running node does not respond
+ * Returns the nodes in Corosync's configuration, according to the nodes that respond.
+ * @throws LabError 'source/silent' if none reports a configuration and a running node does not respond
  */
 export function configuredOf({ found, view }: LabNow): ReadonlySet<string> {
   const replicas = view?.databases.find(({ id }) => id === 'corosync')?.replicas ?? [];
   const configured = new Set(replicas.flatMap(({ servers }) => servers.flatMap(({ node }) => node ?? [])));
   if (configured.size > 0 || view === null) return configured;
-  const ran = membersOf(found)
+  const runningNodes = membersOf(found)
     .nodes.filter(({ state }) => state === 'running')
     .map(({ node }) => node);
-  const silent = ran.filter(
+  const unresponsive = runningNodes.filter(
     (name) =>
       view.nodes.find((node) => node.name === name)?.answers.answers !== true ||
-      // Its databases may respond before it reports whether there is a cluster.
+      // A node's databases may respond before it reports whether there is a cluster.
       replicas.some(({ node, kind, answers }) => node === name && kind === 'unknown' && !answers),
   );
-  if (silent.length === 0) return configured;
+  if (unresponsive.length === 0) return configured;
   throw new LabError(
     'source/silent',
-    `It is unknown whether there is a cluster, because ${silent.join(', ')} did not respond.`,
+    `It is unknown whether there is a cluster, because ${unresponsive.join(', ')} did not respond.`,
     {
-      fix: `Try again, because a busy machine responds late. If that does not help, restart ${silent.join(', ')}.`,
+      fix: `Try again, because a busy machine responds late. If that does not help, restart ${unresponsive.join(', ')}.`,
     },
   );
 }
 
-/** Starts OVN's daemons, which connect to the virtual IP address. */
+/** A step that configures these nodes as chassis, and starts OVN's daemons, which connect to the virtual IP address. */
 export function clientsStep(places: readonly OvnPlace[], ip: string, settings: PacemakerSettings): Step {
   const [first] = places;
   const demo = (place: OvnPlace): readonly NodeCommand[] =>
-    settings.demo ? [on(place.node, 'workload-ports'), ...(place === first ? [logical(place.node, places)] : [])] : [];
+    settings.demo
+      ? [on(place.node, 'workload-ports'), ...(place === first ? [createLogicalPorts(place.node, places)] : [])]
+      : [];
   return commandsStep(
     places.length === 1 ? `clients:${first?.node}` : 'clients',
     "Start OVN's daemons",
@@ -139,5 +150,5 @@ export function clientsStep(places: readonly OvnPlace[], ip: string, settings: P
   );
 }
 
-const logical = (node: string, places: readonly OvnPlace[]) =>
+const createLogicalPorts = (node: string, places: readonly OvnPlace[]) =>
   on(node, 'ovn-nbctl', '--timeout=20', ...logicalPorts(places));

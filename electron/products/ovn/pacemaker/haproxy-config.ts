@@ -1,7 +1,7 @@
 /**
- * How HAProxy finds the active server. `transact`: by a delete that matches nothing. The active server returns
- * `{"count":0}`, a backup returns `not allowed`. `connect`: by whether the port accepts a connection, which is
- * HAProxy's default.
+ * The health check by which HAProxy finds the active server. `transact` sends a delete that matches nothing: the active
+ * server returns `{"count":0}`, a backup returns `not allowed`. `connect`, HAProxy's default, only tests whether the
+ * port accepts a connection.
  */
 export type ServerCheck = 'transact' | 'connect';
 
@@ -12,9 +12,9 @@ export interface BalancedServer {
 }
 
 /**
- * The `haproxy.cfg` (HAProxy 2.6) of a load balancer in front of OVN's databases, with a newline at the end. It sets
- * `downinter` because a check of a standby takes 2 s until it fails: with the usual second before the next check, a
- * newly promoted server would be found later.
+ * Generates the `haproxy.cfg` (HAProxy 2.6) of a load balancer in front of OVN's databases, with a newline at the end.
+ * It sets `downinter` because the check of a backup takes 2 s to fail: with the default of one second before the next
+ * check, a newly promoted server would be found later.
  */
 export function haproxyConfig(
   servers: readonly BalancedServer[],
@@ -23,7 +23,7 @@ export function haproxyConfig(
 ): string {
   const backend = (name: string, port: number, database: string, table: string) => [
     `backend ${name}`,
-    ...(check === 'connect' ? [] : asking(database, table)),
+    ...(check === 'connect' ? [] : buildTransactCheck(database, table)),
     ...servers.map((server) => `    server ${server.name} ${server.address}:${port} check`),
     '',
   ];
@@ -68,13 +68,16 @@ export function haproxyConfig(
   ].join('\n');
 }
 
-/** Port of HAProxy's statistics page. */
+/** The port of HAProxy's statistics page. */
 export const statsPort = 8404;
 
-/** Connecting is not enough, because backups that were started before any server was promoted listen too. */
-function asking(database: string, table: string): readonly string[] {
-  const none = [['name', '==', '__lb_probe__']];
-  const request = { id: 0, method: 'transact', params: [database, { op: 'delete', table, where: none }] };
+/**
+ * Returns the lines of the `transact` check. Connecting is not enough, because backups that were started before any
+ * server was promoted listen too.
+ */
+function buildTransactCheck(database: string, table: string): readonly string[] {
+  const matchesNothing = [['name', '==', '__lb_probe__']];
+  const request = { id: 0, method: 'transact', params: [database, { op: 'delete', table, where: matchesNothing }] };
   return [
     '    option tcp-check',
     '    tcp-check connect',

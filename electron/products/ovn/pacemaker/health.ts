@@ -12,36 +12,45 @@ import { unmetResponse } from './unresponsive.ts';
 import { waitForPort } from '../workloads/demo-ports.ts';
 
 /**
- * Waits until Pacemaker has promoted one server and the others can connect to it. It listens a moment after Pacemaker
- * reports it as started.
+ * A step that waits until Pacemaker has promoted one server and the others can connect to it. The server only listens a
+ * moment after Pacemaker reports it as started.
  */
 export function promotedStep(
-  by: string,
+  executingNode: string,
   nodes: readonly string[],
   ip: string,
   settings: PacemakerSettings,
 ): StepOf<'wait'> {
-  // Unlike `ovn-nbctl --timeout`, it retries if the connection is refused.
+  // Unlike `ovn-nbctl --timeout`, `ovsdb-client wait` retries if the connection is refused.
   const listens = (remote: string, schema: string) =>
-    on(by, 'ovsdb-client', ...tlsOptions(by, settings), '--timeout=60', 'wait', remote, schema, 'connected');
+    on(
+      executingNode,
+      'ovsdb-client',
+      ...tlsOptions(executingNode, settings),
+      '--timeout=60',
+      'wait',
+      remote,
+      schema,
+      'connected',
+    );
   const { nb, sb } = remotes(ip, settings);
   return {
     kind: 'wait',
     id: 'promoted',
     title: 'Wait until one server is promoted and the others are connected to it',
-    // As long as a busy machine may need to start and then promote a server.
+    // The timeout allows a busy machine to start and then promote a server.
     timeout: 180_000,
     unmet: (view) => missingHealth(view, nodes),
     tells: (view) => `${promotedIn(view).join(', ')} is promoted`,
     script: [
-      on(by, 'crm_resource', '--wait', '--timeout=180'),
+      on(executingNode, 'crm_resource', '--wait', '--timeout=180'),
       listens(nb, 'OVN_Northbound'),
       listens(sb, 'OVN_Southbound'),
     ],
   };
 }
 
-/** Waits until the lab is complete. */
+/** A step that waits until all databases and chassis work and, with `demo`, the workload ports are bound. */
 export function healthStep(nodes: readonly string[], demo: boolean): StepOf<'wait'> {
   return {
     kind: 'wait',
@@ -58,17 +67,17 @@ export function healthStep(nodes: readonly string[], demo: boolean): StepOf<'wai
 }
 
 /**
- * Writes to both databases through the balancer: `sync` writes a number to the Northbound, which northd copies to the
- * Southbound. Empty without a balancer.
+ * Returns a step that writes to both databases through the balancer: `sync` writes a number to the Northbound, which
+ * northd copies to the Southbound. Returns no step without a balancer.
  */
-export function writeSteps(by: string, ip: string, settings: PacemakerSettings): readonly Step[] {
+export function writeSteps(executingNode: string, ip: string, settings: PacemakerSettings): readonly Step[] {
   if (!settings.balanced) return [];
   const { nb } = remotes(ip, settings);
   return [
     commandsStep(
       'write',
       'Write through the balancer',
-      [[on(by, 'ovn-nbctl', `--db=${nb}`, '--timeout=20', '--wait=sb', 'sync')]],
+      [[on(executingNode, 'ovn-nbctl', `--db=${nb}`, '--timeout=20', '--wait=sb', 'sync')]],
       {
         timeout: 30_000,
         note: 'The write goes to the Northbound. northd copies it to the Southbound, also through the balancer.',
@@ -77,7 +86,10 @@ export function writeSteps(by: string, ip: string, settings: PacemakerSettings):
   ];
 }
 
-/** Null if all these nodes are online, one is promoted and has the address, and all others replicate from it. */
+/**
+ * A wait condition: all these nodes are online, one is promoted and has the address, and all others replicate from it.
+ * Returns null if that holds, otherwise what is missing.
+ */
 export function missingHealth(view: LabView, nodes: readonly string[]): string | null {
   return (
     unmetResponse(view) ??
@@ -88,40 +100,49 @@ export function missingHealth(view: LabView, nodes: readonly string[]): string |
   );
 }
 
-/** Nodes on which the databases are promoted, as each node itself reports. */
+/** Lists the nodes on which the databases are promoted, as each node itself reports. */
 export function promotedIn(view: LabView): readonly string[] {
   const entity = view.entities?.entities.find(({ name }) => name === resource);
   return (entity?.on ?? []).filter(({ state }) => state === 'Promoted').map(({ node }) => node);
 }
 
-/** Null if one node is promoted and clients reach it, through the address or the balancer. */
+/**
+ * A wait condition: one node is promoted, and clients reach it through the virtual IP address or the balancer. Returns
+ * null if that holds, otherwise what is missing.
+ */
 export function missingPromotion(view: LabView): string | null {
-  const silent = unmetResponse(view);
-  if (silent !== null) return silent;
+  const missingResponse = unmetResponse(view);
+  if (missingResponse !== null) return missingResponse;
   const promoted = promotedIn(view);
   if (promoted.length === 0) return `${resource} is not promoted on any node yet`;
   if (promoted.length > 1) return `${resource} is promoted on ${promoted.join(' and ')}`;
-  if (hasBalancer(view.request)) return unmetBalanced(view, promoted[0] ?? '');
+  if (hasBalancer(view.request)) return describeWrongBalancing(view, promoted[0] ?? '');
   const address = view.entities?.entities.find(({ name }) => name === virtualIp);
-  const at = (address?.on ?? []).filter(({ state }) => state === 'Started').map(({ node }) => node);
-  if (at.length === 1 && at[0] === promoted[0]) return null;
-  return `${virtualIp} is ${at.length === 0 ? 'not on any node yet' : `on ${at.join(' and ')}`}`;
+  const hosts = (address?.on ?? []).filter(({ state }) => state === 'Started').map(({ node }) => node);
+  if (hosts.length === 1 && hosts[0] === promoted[0]) return null;
+  return `${virtualIp} is ${hosts.length === 0 ? 'not on any node yet' : `on ${hosts.join(' and ')}`}`;
 }
 
-/** Whether the balancer sends clients of each backend to the promoted node. */
-function unmetBalanced(view: LabView, promoted: string): string | null {
+/**
+ * Returns null if the balancer sends the clients of each backend to the promoted node, otherwise where it sends them.
+ */
+function describeWrongBalancing(view: LabView, promoted: string): string | null {
   for (const { name, short } of backends) {
     const backend = view.entities?.entities.find((one) => one.kind === 'backend' && one.name === name);
-    const at = (backend?.on ?? []).map(({ node }) => node);
-    if (at.length === 1 && at[0] === promoted) continue;
-    return at.length === 0
+    const hosts = (backend?.on ?? []).map(({ node }) => node);
+    if (hosts.length === 1 && hosts[0] === promoted) continue;
+    return hosts.length === 0
       ? `the balancer has no server for ${short} yet`
-      : `the balancer sends clients of ${short} to ${at.join(' and ')}`;
+      : `the balancer sends clients of ${short} to ${hosts.join(' and ')}`;
   }
   return null;
 }
 
-/** Checks the databases themselves, because Pacemaker does not notice if a backup replicates nothing. */
+/**
+ * A wait condition: the promoted node's servers are active, and all others follow them. Returns null if that holds,
+ * otherwise what is missing. It checks the databases themselves, because Pacemaker does not notice if a backup
+ * replicates nothing.
+ */
 export function missingCopies(view: LabView, nodes: readonly string[]): string | null {
   const promoted = promotedIn(view)[0];
   for (const database of view.databases.filter(({ protocol }) => protocol === 'ovsdb-sync')) {

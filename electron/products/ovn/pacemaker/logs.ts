@@ -1,21 +1,23 @@
 import type { LogFile, LogFormat } from '../../../core/recipes/log-file.ts';
 import { ovnLogs } from '../logs.ts';
 
-/** What libqb writes for Corosync 3 and Pacemaker 3: a time without a year, and the priorities of syslog. */
+/**
+ * The log format of libqb, which Corosync 3 and Pacemaker 3 use: a time without a year, and the priorities of syslog.
+ */
 const libqb = (level: RegExp): LogFormat => ({
   time: /^(\w{3} [ \d]\d [\d:.]+) /,
   level,
   levels: { trace: 'debug', debug: 'debug', warning: 'warning', error: 'error', crit: 'error', alert: 'error' },
 });
 
-/** `node-1 pacemaker-controld [123] (do_state_transition) notice: …` */
+/** Pacemaker's log. A line reads `node-1 pacemaker-controld [123] (do_state_transition) notice: …` after its time. */
 export const pacemakerLog: LogFile = {
   name: 'pacemaker',
   path: '/var/log/pacemaker/pacemaker.log',
   format: libqb(/\s([a-z]+): /),
 };
 
-/** The logs of the members, and that of the load balancer. */
+/** All logs of a Pacemaker lab: those of the members, and that of the load balancer. */
 export const logs: readonly LogFile[] = [
   pacemakerLog,
   // `[123] node-1 corosync notice  [QUORUM] …`

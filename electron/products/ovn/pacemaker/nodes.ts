@@ -3,12 +3,16 @@ import type { LabRequest } from '../../../../shared/model/request.ts';
 import type { NodeKind } from '../../../core/recipes/lab-objects.ts';
 import { ovnNode, switchPrivileges } from '../info.ts';
 
-/** A node with OVN, Corosync and Pacemaker. Each of its privileges was tested by leaving it out. */
+/**
+ * Declares the container of a node with OVN, Corosync and Pacemaker. Each of its privileges was shown to be necessary
+ * by leaving it out.
+ */
 export function pacemakerNode(request: Pick<LabRequest, 'settings'>, image: string): NodeKind {
   const node = ovnNode(request, image);
   return { ...node, needs: [...node.needs, 'all-files', 'other-users', 'file-modes', 'shared-memory'] };
 }
 
+/** The privileges of such a node, as they are explained to the user. */
 export const privileges: readonly Privilege[] = [
   ...switchPrivileges,
   { text: "CHOWN, DAC_OVERRIDE, FOWNER: Pacemaker's files belong to hacluster" },

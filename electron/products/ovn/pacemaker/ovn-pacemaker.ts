@@ -84,7 +84,10 @@ const info: Omit<RecipeInfo, 'actions'> = {
   },
 };
 
-/** Clients only know one address, which moves. */
+/**
+ * The test client of drills and experiments. It knows only one address, which Pacemaker or the balancer directs to the
+ * promoted server.
+ */
 const canary: ClientSpec = {
   database: northbound.id,
   client: (from) => {
@@ -117,7 +120,8 @@ const watchBalanced: OpenWatch = (lab) =>
   watchBalancer(lab, { node: balancer, backends, resource, behind: watchCluster });
 
 /**
- * OVN's databases in active-backup mode, managed by Pacemaker with OVN's own resource agent, as in its documentation.
+ * The recipe `ovn-pacemaker`: OVN's databases in active-backup mode, with Pacemaker as the failover manager and OVN's
+ * own resource agent, as in OVN's documentation.
  */
 export const ovnPacemaker = defineRecipe({
   info,
@@ -135,7 +139,7 @@ export const ovnPacemaker = defineRecipe({
   deploy: deploySteps,
   addMember: addSteps,
   removeMember: removeSteps,
-  // The time limit for pcs to set up a cluster.
+  // 180 s is the timeout for pcs to set up a cluster.
   waitUntilIdle: untilEnded('pcs', 180),
   actions: [...pacemakerActions, recover],
   disk: ovsdbDisk('/var/lib/ovn'),

@@ -29,8 +29,8 @@ import { chassisOptionsStep } from '../chassis-options.ts';
 import { quoted } from '../../../../shared/verdict/remedy.ts';
 
 /**
- * Adds a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all nodes and starts the
- * new one.
+ * Plans the addition of a node to a running cluster: `pcs cluster node add` changes Corosync's configuration on all
+ * nodes and starts the new one.
  */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
@@ -39,11 +39,11 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   refuseWithoutBalancer(request, lab.found);
   const configured = configuredOf(lab);
   const peer = peerOf(lab, configured, node);
-  refuseAbsentMember(lab, configured, node);
+  assertMembersReachable(lab, configured, node);
   const { demo } = settings;
   const names = [...new Set([...configured, node])].toSorted();
   return [
-    // A constraint stays when its node is removed.
+    // A constraint outlives the removal of its node, so an old one could promote the new, empty node of the same name.
     ...returnSteps(lab.view, [node], noConsent),
     nodesStep(request, [place], pacemakerNode(request, image)),
     ...(configured.has(node)
@@ -55,7 +55,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
             ...joinStep(peer, place),
             undo: [
               pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
-              ...connectedMembers(lab, configured, node).map((by) => forgetMember(by, node)),
+              ...listConnectedMembers(lab, configured, node).map((executingNode) => forgetMember(executingNode, node)),
             ],
           },
         ]),
@@ -74,8 +74,15 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   ];
 }
 
-/** `pcs cluster node add` has to change Corosync's configuration on every member. */
-function refuseAbsentMember({ request, found, view }: OvnLab, configured: ReadonlySet<string>, joining: string): void {
+/**
+ * Checks that every member is reachable, because `pcs cluster node add` has to change Corosync's configuration on all
+ * of them.
+ */
+function assertMembersReachable(
+  { request, found, view }: OvnLab,
+  configured: ReadonlySet<string>,
+  joining: string,
+): void {
   const isReachable = (member: string) =>
     found.nodes.some(({ node, state }) => node === member && state === 'running') &&
     view?.nodes.find(({ name }) => name === member)?.cut !== true;
@@ -88,8 +95,8 @@ function refuseAbsentMember({ request, found, view }: OvnLab, configured: Readon
 }
 
 /**
- * Removes a node with `pcs cluster node remove`, which also deletes the cluster's files there, and makes the others
- * forget it. The container is removed last, so that an interrupted removal can be seen and repeated.
+ * Plans the removal of a node with `pcs cluster node remove`, which also deletes the cluster's files there, and makes
+ * the others forget it. The container is removed last, so that an interrupted removal is visible and can be repeated.
  * @throws LabError 'input/invalid' if the cluster would lose its quorum
  */
 export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
@@ -104,7 +111,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   const view = viewOf(lab);
   refuseUnresponsive(lab);
   const configured = configuredOf(lab);
-  const runs = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
+  const isRunning = lab.found.nodes.some((found) => found.node === node && found.state === 'running');
   if (configured.has(node) || membersOf(lab.found).nodes.length <= 1) refuseQuorumLoss(view, node, ['corosync']);
   const peer = peerOf(lab, configured, node);
   const settings = settingsOf(request);
@@ -118,16 +125,16 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
           commandsStep(
             `leave:${node}`,
             `Remove ${node} from the cluster`,
-            [[pcs(peer, 'cluster node remove', node, ...(force || !runs ? ['--force', '--skip-offline'] : []))]],
+            [[pcs(peer, 'cluster node remove', node, ...(force || !isRunning ? ['--force', '--skip-offline'] : []))]],
             { timeout: 120_000 },
           ),
         ]
       : []),
-    ...(runs ? [endChassisStep(node)] : []),
+    ...(isRunning ? [endChassisStep(node)] : []),
     commandsStep(
       `forget-member:${node}`,
       `Remove ${node} from Pacemaker's memory`,
-      connectedMembers(lab, configured, node).map((by) => [forgetMember(by, node)]),
+      listConnectedMembers(lab, configured, node).map((executingNode) => [forgetMember(executingNode, node)]),
       { note: 'The request of pcs can get lost. Then the node would come back.' },
     ),
     ...(settings.balanced
@@ -138,7 +145,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
       id: `without:${node}`,
       title: `Wait until the cluster no longer counts ${node}`,
       timeout: 60_000,
-      unmet: (now) => missingRemoval(now, node, others),
+      unmet: (latestView) => describeIncompleteRemoval(latestView, node, others),
       script: [on(peer, 'crm_resource', '--wait', '--timeout=60')],
     },
     commandsStep(`forget:${node}`, `Remove ${node} from OVN`, [
@@ -157,14 +164,17 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   ];
 }
 
-/** Also waits until the databases are promoted elsewhere, because the next step writes to them. */
-function missingRemoval(view: LabView, node: string, others: readonly string[]): string | null {
-  // It keeps its copies of the databases until its container is removed.
-  const counted = missingVoteRemoval(
+/**
+ * Returns null once the cluster has dropped the node, otherwise what is missing. It also waits until the databases are
+ * promoted elsewhere, because the next step writes to them.
+ */
+function describeIncompleteRemoval(view: LabView, node: string, others: readonly string[]): string | null {
+  // Only Corosync is checked, because the node keeps its replicas of the databases until its container is removed.
+  const remainingVote = missingVoteRemoval(
     { ...view, databases: view.databases.filter(({ id }) => id === membership.id) },
     node,
   );
-  if (counted !== null) return counted;
+  if (remainingVote !== null) return remainingVote;
   const online = view.members.filter(({ name, status }) => others.includes(name) && status === 'online');
   return (
     missingMembership(view, others) ??
@@ -176,11 +186,15 @@ function missingRemoval(view: LabView, node: string, others: readonly string[]):
   );
 }
 
-/** Connected members on which Pacemaker runs, so that commands there reach the cluster. */
-function connectedMembers({ found, view }: LabNow, configured: ReadonlySet<string>, but: string): readonly string[] {
+/** Lists the connected members on which Pacemaker runs, so that commands there reach the cluster. */
+function listConnectedMembers(
+  { found, view }: LabNow,
+  configured: ReadonlySet<string>,
+  excludedNode: string,
+): readonly string[] {
   return (
     found.nodes
-      .filter((one) => one.state === 'running' && one.node !== but && configured.has(one.node))
+      .filter((one) => one.state === 'running' && one.node !== excludedNode && configured.has(one.node))
       .map((one) => one.node)
       .toSorted()
       // A disconnected node responds, but cannot reach the others.
@@ -193,16 +207,16 @@ function connectedMembers({ found, view }: LabNow, configured: ReadonlySet<strin
 }
 
 /**
- * A node on which commands for the cluster can run.
+ * Chooses a node on which commands for the whole cluster can run.
  * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
  */
-export function peerOf(lab: LabNow, configured: ReadonlySet<string>, but: string): string {
+export function peerOf(lab: LabNow, configured: ReadonlySet<string>, excludedNode: string): string {
   refuseUnresponsive(lab);
-  const [peer] = bestLinked(lab.view, connectedMembers(lab, configured, but));
+  const [peer] = bestLinked(lab.view, listConnectedMembers(lab, configured, excludedNode));
   if (peer === undefined)
     throw new LabError(
       'node/not-running',
-      `Pacemaker does not run on any ${lab.found.nodes.some(({ node }) => node === but) ? 'other ' : ''}connected node.`,
+      `Pacemaker does not run on any ${lab.found.nodes.some(({ node }) => node === excludedNode) ? 'other ' : ''}connected node.`,
       { fix: 'Start the cluster on a node.' },
     );
   return peer;

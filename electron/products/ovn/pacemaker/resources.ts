@@ -6,53 +6,57 @@ import { clone, pcs, resource, virtualIp } from './commands.ts';
 import type { PacemakerSettings } from './settings.ts';
 import { agentCertificates } from './tls.ts';
 
-/** The old and the new configuration. Both files stay on the node, so that users can read them. */
-const [before, prepared] = ['/root/cluster-before.xml', '/root/cluster.xml'];
+/** The files with the old and the new cluster configuration. Both stay on the node, so that users can read them. */
+const [originalCibFile, preparedCibFile] = ['/root/cluster-before.xml', '/root/cluster.xml'];
 
-/** The 20 to 30 s of the agents are too short for a busy machine. */
+/**
+ * Longer timeouts for starting and stopping resources. The agents' defaults of 20 to 30 s are too short for a busy
+ * machine.
+ */
 const operations = 'op start timeout=90s op stop timeout=60s';
 const operationsNote =
   'The longer timeouts are for busy machines, because Pacemaker does not repeat a start or stop that took too long.';
 
 /**
- * The resources from OVN's documentation (for pcs 0.9) in the syntax of pcs 0.11. The notes of the steps show the
- * differences. The configuration is prepared in a file and pushed as a whole ({@link pushStep}), as pcs(8) recommends.
- * So Pacemaker decides only once, and an interrupted plan leaves nothing behind.
- * @param runs whether the cluster runs. A new one is configured before it starts
- * @param view resources that exist in it are left out. Null if there are none
+ * Plans the creation of the Pacemaker resources from OVN's documentation (for pcs 0.9), in the syntax of pcs 0.11. The
+ * notes of the steps show the differences. The configuration is prepared in a file and pushed as a whole
+ * ({@link pushCibStep}), as pcs(8) recommends. So Pacemaker decides only once, and an interrupted plan leaves nothing
+ * behind.
+ * @param isClusterRunning false for a new cluster, which is configured before it starts
+ * @param view the lab's state, whose existing resources are left out. Null if there are none
  */
 export function prepareSteps(
-  by: string,
+  executingNode: string,
   ip: string,
   settings: PacemakerSettings,
-  runs: boolean,
+  isClusterRunning: boolean,
   view: LabView | null,
 ): readonly Step[] {
   const entities = view?.entities?.entities ?? [];
-  const there = (name: string) => entities.some((one) => one.name === name);
-  const factOf = (name: string, id: FactId) =>
+  const exists = (name: string) => entities.some((one) => one.name === name);
+  const findFact = (name: string, id: FactId) =>
     entities.find((one) => one.name === name)?.facts.find((fact) => fact.id === id);
-  const ties = factOf(virtualIp, 'constraints')?.parts ?? {};
+  const addressConstraints = findFact(virtualIp, 'constraints')?.parts ?? {};
   const { monitor } = settings;
   const step = (done: boolean, id: string, title: string, line: string, note: string): readonly Step[] =>
-    done ? [] : [commandsStep(id, title, [[pcs(by, `-f ${prepared} ${line}`)]], { note })];
+    done ? [] : [commandsStep(id, title, [[pcs(executingNode, `-f ${preparedCibFile} ${line}`)]], { note })];
   const addressSteps = () => [
     ...step(
-      there(virtualIp),
+      exists(virtualIp),
       'address',
       'Create the resource for the address',
       `resource create ${virtualIp} ocf:heartbeat:IPaddr2 ip=${ip} ${operations} op monitor interval=${monitor.address}s`,
       `In the documentation: op monitor interval=30s. ${operationsNote}`,
     ),
     ...step(
-      ties['afterPromotion'] === clone,
+      addressConstraints['afterPromotion'] === clone,
       'order',
       'Promote first, then start the address',
       `constraint order promote ${clone} then ${virtualIp}`,
       'As in the documentation.',
     ),
     ...step(
-      ties['colocated'] !== undefined,
+      addressConstraints['colocated'] !== undefined,
       'colocation',
       'Keep the address with the promoted server',
       `constraint colocation add ${virtualIp} with Promoted ${clone} score=INFINITY`,
@@ -62,12 +66,17 @@ export function prepareSteps(
   return [
     commandsStep(
       'prepare',
-      runs ? 'Save the configuration to a file' : 'Create an empty configuration in a file',
-      [[on(by, 'sh', '-c', `cibadmin ${runs ? '--query' : '--empty'} >${before}`), on(by, 'cp', before, prepared)]],
+      isClusterRunning ? 'Save the configuration to a file' : 'Create an empty configuration in a file',
+      [
+        [
+          on(executingNode, 'sh', '-c', `cibadmin ${isClusterRunning ? '--query' : '--empty'} >${originalCibFile}`),
+          on(executingNode, 'cp', originalCibFile, preparedCibFile),
+        ],
+      ],
       { note: 'The next steps change this file. It is then pushed to the cluster as a whole.' },
     ),
-    ...(there(resource)
-      ? repairSteps(step, factOf(resource, 'clone')?.value === clone)
+    ...(exists(resource)
+      ? repairSteps(step, findFact(resource, 'clone')?.value === clone)
       : step(
           false,
           'resource',
@@ -87,18 +96,21 @@ export function prepareSteps(
 }
 
 /**
- * Pushes the prepared configuration. Only the differences, because the nodes add themselves to the configuration in the
- * meantime.
+ * A step that pushes the prepared configuration to the cluster. It pushes only the differences, because the nodes add
+ * themselves to the configuration in the meantime.
  */
-export const pushStep = (by: string): Step =>
+export const pushStep = (executingNode: string): Step =>
   commandsStep(
     'push',
     'Push the configuration to the cluster',
-    [[pcs(by, `cluster cib-push ${prepared} diff-against=${before}`)]],
+    [[pcs(executingNode, `cluster cib-push ${preparedCibFile} diff-against=${originalCibFile}`)]],
     { note: 'The documentation changes the cluster one command at a time.' },
   );
 
-/** In an incomplete lab of an older Quorate, the resource may be disabled and not promotable. */
+/**
+ * Plans the repair of an existing resource. In an incomplete lab of an older Quorate, it may be disabled and not
+ * promotable.
+ */
 const repairSteps = (
   step: (done: boolean, id: string, title: string, line: string, note: string) => readonly Step[],
   promotable: boolean,
@@ -113,7 +125,7 @@ const repairSteps = (
   ...step(false, 'enable', 'Enable it', `resource enable ${resource}`, 'It may have been created in a disabled state.'),
 ];
 
-/** Required parameters, and those that differ from the defaults of the agent. */
+/** Returns the required parameters of the resource agent, and those that differ from its defaults. */
 function agentParameters(ip: string, settings: PacemakerSettings): readonly string[] {
   const { ovnCtl, nbPort, sbPort, nbProtocol, sbProtocol, manageNorthd, probeInterval } = settings;
   return [

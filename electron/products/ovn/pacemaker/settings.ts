@@ -4,13 +4,13 @@ import { demoParameter, namespacesParameter } from '../info.ts';
 import type { Transport } from '../raft/commands.ts';
 import { statsPort } from './haproxy-config.ts';
 
-/** The parsed settings of this recipe. */
+/** The parsed settings of the recipe `ovn-pacemaker`. */
 export interface PacemakerSettings {
-  /** Milliseconds without a response after which Corosync considers a node lost. */
+  /** Corosync's token timeout: the milliseconds without a response after which it considers a node lost. */
   readonly token: number;
-  /** Last number of the virtual IP address, or of the balancer's address. */
+  /** The last number of the virtual IP address, or of the balancer's address. */
   readonly masterIp: number;
-  /** The address belongs to a load balancer on its own node. If not, it moves with the promoted server. */
+  /** Whether the address belongs to a load balancer on its own node. If not, it moves with the promoted server. */
   readonly balanced: boolean;
   readonly ovnCtl: string;
   readonly nbPort: number;
@@ -18,9 +18,9 @@ export interface PacemakerSettings {
   readonly nbProtocol: Transport;
   readonly sbProtocol: Transport;
   readonly manageNorthd: boolean;
-  /** Milliseconds. */
+  /** The interval of the servers' inactivity probe, in milliseconds. */
   readonly probeInterval: number;
-  /** Seconds. */
+  /** The intervals of Pacemaker's monitor operations, in seconds. */
   readonly monitor: { readonly unpromoted: number; readonly promoted: number; readonly address: number };
   readonly noQuorumPolicy: string;
   readonly demo: boolean;
@@ -39,10 +39,10 @@ const integer = (
   ...range,
 });
 
-const protocol = (key: string, of: string): Parameter => ({
+const protocol = (key: string, databaseTitle: string): Parameter => ({
   key,
-  title: `${of} protocol`,
-  help: `Protocol between the ${of} server and its clients and backups (${key}). With ssl, every node gets a certificate, issued by ovs-pki on node-1.`,
+  title: `${databaseTitle} protocol`,
+  help: `Protocol between the ${databaseTitle} server and its clients and backups (${key}). With ssl, every node gets a certificate, issued by ovs-pki on node-1.`,
   type: 'choice',
   default: 'tcp',
   choices: [
@@ -51,8 +51,11 @@ const protocol = (key: string, of: string): Parameter => ({
   ],
 });
 
-/** Parameters of the resource agent `ocf:ovn:ovndb-servers` (OVN 23.03) keep their original names. */
-const all: readonly Parameter[] = [
+/**
+ * The recipe's settings. Those that are parameters of the resource agent `ocf:ovn:ovndb-servers` (OVN 23.03) keep their
+ * original names.
+ */
+const allParameters: readonly Parameter[] = [
   integer(
     'token',
     'Token timeout',
@@ -181,15 +184,23 @@ const all: readonly Parameter[] = [
   demoParameter,
   namespacesParameter,
 ];
-const often: readonly string[] = ['address', 'demo'];
-export const parameters = all.map((one): Parameter => (often.includes(one.key) ? one : { ...one, rare: true }));
+const commonKeys: readonly string[] = ['address', 'demo'];
+export const parameters = allParameters.map((one): Parameter =>
+  commonKeys.includes(one.key) ? one : { ...one, rare: true },
+);
 
-/** The settings of a lab that is there: it may have shrunk to one node, with which none is formed. */
+/**
+ * Parses the settings of an existing lab. The number of nodes is not validated, because the lab may have shrunk to one
+ * node, with which none can be deployed.
+ */
 export function settingsOf(request: LabRequest): PacemakerSettings {
   return readSettings({ ...request, nodes: Math.max(2, request.nodes) });
 }
 
-/** @throws LabError 'input/invalid' with field `nodes` or `settings.KEY` for what cannot form a lab */
+/**
+ * Parses and validates the settings for a new lab.
+ * @throws LabError 'input/invalid' with field `nodes` or `settings.KEY` if they cannot form a lab
+ */
 export function readSettings(request: LabRequest): PacemakerSettings {
   const { settings, nodes } = request;
   if (nodes < 2) {
@@ -226,7 +237,7 @@ export function readSettings(request: LabRequest): PacemakerSettings {
       },
     );
   const balanced = settings['address'] === 'haproxy';
-  if (balanced) refuseBalanced(request, nbPort, sbPort);
+  if (balanced) checkBalancerSettings(request, nbPort, sbPort);
   return {
     balanced,
     token: Number(settings['token']),
@@ -245,10 +256,10 @@ export function readSettings(request: LabRequest): PacemakerSettings {
 }
 
 /**
- * OVN's documentation: "code for load balancer have been tested to work with tcp protocol". HAProxy's check uses plain
- * text, too.
+ * Checks that the settings work with HAProxy: no TLS, and no database on its statistics port. OVN's documentation says
+ * "code for load balancer have been tested to work with tcp protocol", and HAProxy's check uses plain text too.
  */
-function refuseBalanced({ settings }: LabRequest, ...ports: readonly number[]): void {
+function checkBalancerSettings({ settings }: LabRequest, ...ports: readonly number[]): void {
   for (const key of ['nb_master_protocol', 'sb_master_protocol'])
     if (settings[key] === 'ssl')
       throw new LabError('input/invalid', 'HAProxy checks the servers in plain text, so they must use tcp.', {

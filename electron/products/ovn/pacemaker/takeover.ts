@@ -10,38 +10,47 @@ import { ovsdbCopies } from '../ovsdb-copies.ts';
 import { clone, resource } from './commands.ts';
 import { addressesIn, readCib, type Constraint } from './observe/cib.ts';
 
-/** Unlike `cibadmin`, it can also be read while Pacemaker hangs. */
+/**
+ * The file in which Pacemaker stores its configuration, the CIB. Unlike `cibadmin`, it can be read even while Pacemaker
+ * hangs.
+ */
 const cibFile = '/var/lib/pacemaker/cib/cib.xml';
 
-/** The agent gives the active server a promotion score of 10, and a backup 5 as soon as it runs (ovndb-servers.ocf). */
-const lead = 5;
+/**
+ * By how much the active server's promotion score exceeds a backup's. The agent gives the active server 10, and a
+ * backup 5 as soon as it runs (ovndb-servers.ocf).
+ */
+const activeScoreLead = 5;
 
 /**
- * The constraints that together make Pacemaker promote `node` instead of `active`. Empty if they do not.
- * @param text of the CIB
+ * Finds the location constraints that together make Pacemaker promote `node` instead of `active`. Returns none if their
+ * scores do not suffice.
+ * @param text the XML of the CIB
  */
 export function constraintsFor(text: string, node: string, active: string): readonly Constraint[] {
   const cib = readCib(text);
   const moved = [clone, resource, ...addressesIn(cib, resource)];
-  const own = cib.constraints.filter(({ resources }) => resources.some((id) => moved.includes(id)));
-  const gains = own.map((constraint) => {
+  const relevantConstraints = cib.constraints.filter(({ resources }) => resources.some((id) => moved.includes(id)));
+  const gains = relevantConstraints.map((constraint) => {
     const { score = 0, on } = constraint.location ?? {};
     // A rule that is not understood may hold for either node.
     const gain = on === undefined ? Math.abs(score) : score * (Number(on(node)) - Number(on(active)));
     return { constraint, gain };
   });
-  const sum = gains.reduce((all, { gain }) => all + gain, 0);
-  return sum < lead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);
+  const sum = gains.reduce((total, { gain }) => total + gain, 0);
+  return sum < activeScoreLead ? [] : gains.filter(({ gain }) => gain > 0).map(({ constraint }) => constraint);
 }
 
 /**
- * Pacemaker promotes the node that a constraint prefers as soon as its servers run, before they have copied anything.
+ * Extends the OVSDB replica comparer with a check of Pacemaker's constraints. Pacemaker promotes the node that a
+ * constraint prefers as soon as its servers run, before they have replicated anything, which erases the writes that the
+ * node has missed.
  */
 export const pacemakerCopies = (lab: string): Copies => ({
   ...ovsdbCopies,
   wasPromoted: async (operator, node) => {
     const text = await fileIfReadable(operator, node, cibFile);
-    // The agent notes each node that it promotes.
+    // The agent records the node that it has promoted in this property.
     return typeof text === 'string' && readCib(text).properties['OVN_REPL_INFO'] === node;
   },
   takesOver: async (operator, { source, keeper }) => {
@@ -65,7 +74,10 @@ export const pacemakerCopies = (lab: string): Copies => ({
   },
 });
 
-/** The guard in front of a change after which Pacemaker starts the servers on these nodes. */
+/**
+ * Returns the guard steps for a change after which Pacemaker starts the servers on these nodes. They refuse it if a
+ * constraint would promote an outdated replica.
+ */
 export function returnSteps(view: LabView | null, nodes: readonly string[], consent: Consent): readonly Step[] {
   if (view === null) return [];
   const changes = view.databases

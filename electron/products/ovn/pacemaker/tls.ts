@@ -7,36 +7,39 @@ import type { Tls } from '../client/test-client.ts';
 import type { PacemakerSettings } from './settings.ts';
 
 /**
- * Links to each node's own certificate. They have the same names on all nodes, because the resource has one set of
- * parameters.
+ * The symbolic links to each node's own key and certificate. They have the same names on all nodes, because the
+ * Pacemaker resource has one set of parameters.
  */
-const shared = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn/ovndb-cert.pem' };
+const sharedLinks = { key: '/etc/ovn/ovndb-privkey.pem', certificate: '/etc/ovn/ovndb-cert.pem' };
 
 const usesTls = ({ nbProtocol, sbProtocol }: PacemakerSettings) => nbProtocol === 'ssl' || sbProtocol === 'ssl';
 
-/** The certificate that a node's programs use. */
+/** Returns the paths of the TLS files that a node's programs use. */
 export const certificateOf = (node: string): Tls => ({
   certificate: `/etc/ovn/${node}-cert.pem`,
   key: `/etc/ovn/${node}-privkey.pem`,
   authority: '/etc/ovn/cacert.pem',
 });
 
-/** TLS options for OVSDB's tools. The tools of OVN on a node get them automatically. Empty with tcp. */
+/**
+ * Returns the TLS options for OVSDB's tools, or none if the lab uses plain TCP. OVN's own tools on a node get them
+ * automatically.
+ */
 export function tlsOptions(node: string, settings: PacemakerSettings): readonly string[] {
   if (!usesTls(settings)) return [];
   const { key, certificate, authority: ca } = certificateOf(node);
   return [`--private-key=${key}`, `--certificate=${certificate}`, `--ca-cert=${ca}`];
 }
 
-/** Parameters of `ocf:ovn:ovndb-servers` (OVN 23.03) for a server with TLS. */
+/** Returns the parameters of `ocf:ovn:ovndb-servers` (OVN 23.03) for a server with TLS. */
 export const agentCertificates = (database: 'nb' | 'sb'): readonly string[] => [
-  `ovn_${database}_db_privkey=${shared.key}`,
-  `ovn_${database}_db_cert=${shared.certificate}`,
+  `ovn_${database}_db_privkey=${sharedLinks.key}`,
+  `ovn_${database}_db_cert=${sharedLinks.certificate}`,
   `ovn_${database}_db_cacert=/etc/ovn/cacert.pem`,
 ];
 
 /**
- * Certificates for these nodes, issued on node-1. Empty with tcp.
+ * Plans the certificates for these nodes, which are issued on node-1. Returns no steps if the lab uses plain TCP.
  * @param withAuthority whether to create the certificate authority on node-1 first
  */
 export function tlsSteps(
@@ -54,14 +57,17 @@ export function tlsSteps(
       'Link the certificates with the same names on every node',
       places.map(({ node }) => {
         const { key, certificate } = certificateOf(node);
-        return [link(node, key, shared.key), link(node, certificate, shared.certificate)];
+        return [link(node, key, sharedLinks.key), link(node, certificate, sharedLinks.certificate)];
       }),
       { timeout: 30_000 },
     ),
   ];
 }
 
-/** @throws LabError 'input/invalid' if this node issues the certificates, so that it cannot be removed */
+/**
+ * Checks that a node to remove does not hold the lab's certificate authority.
+ * @throws LabError 'input/invalid' if it does
+ */
 export function refuseAuthority(settings: PacemakerSettings, node: string): void {
   if (!usesTls(settings) || node !== authority) return;
   throw new LabError('input/invalid', `${node} has the certificate authority of this lab.`, {

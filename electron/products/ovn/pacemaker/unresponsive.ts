@@ -5,34 +5,37 @@ import { membership } from './observe/membership.ts';
 import type { LabNow } from '../../../core/recipes/lab.ts';
 
 /**
- * What a wait shows while Pacemaker does not respond, because its nodes and resources are unknown then. Null if it
- * responds.
+ * Returns the text that a waiting step shows while Pacemaker responds on no node, because its nodes and resources are
+ * unknown then. Returns null if it responds.
  */
 export function unmetResponse({ members }: Pick<LabView, 'members'>): string | null {
   return members.some(({ answers }) => answers) ? null : 'Pacemaker has not responded yet';
 }
 
-/** Running nodes that did not report the state of their cluster. A stopped cluster is a known state. */
-function silentNodes({ found, view }: LabNow): readonly string[] {
+/**
+ * Lists the running nodes that have not reported the state of their cluster. A node whose cluster is stopped is not
+ * listed, because that is a known state.
+ */
+function listUnresponsiveNodes({ found, view }: LabNow): readonly string[] {
   const replicas = view?.databases.find(({ id }) => id === membership.id)?.replicas ?? [];
-  const runs = (name: string) => found.nodes.some(({ node, state }) => node === name && state === 'running');
+  const isRunning = (name: string) => found.nodes.some(({ node, state }) => node === name && state === 'running');
   return replicas
-    .filter(({ node, kind, answers }) => !answers && kind === 'unknown' && runs(node))
+    .filter(({ node, kind, answers }) => !answers && kind === 'unknown' && isRunning(node))
     .map(({ node }) => node);
 }
 
 /**
- * Plans are made after every node had time to respond. A node that still did not may be healthy, e.g. on a busy
- * machine.
- * @throws LabError 'source/silent' if Pacemaker responded on no node but may be running
+ * Refuses to plan while the state of the cluster is unknown. Plans are made after every node has had time to respond,
+ * but a node that still has not may be healthy, e.g. on a busy machine.
+ * @throws LabError 'source/silent' if Pacemaker has responded on no node but may be running
  */
 export function refuseUnresponsive(lab: LabNow): void {
   if (lab.view === null || unmetResponse(lab.view) === null) return;
-  const silent = silentNodes(lab);
-  if (silent.length === 0) return;
+  const unresponsive = listUnresponsiveNodes(lab);
+  if (unresponsive.length === 0) return;
   throw new LabError(
     'source/silent',
-    `${listed(silent)} ${plural(silent.length, 'has', 'have')} not responded yet, so the state of the cluster is unknown.`,
+    `${listed(unresponsive)} ${plural(unresponsive.length, 'has', 'have')} not responded yet, so the state of the cluster is unknown.`,
     { fix: 'Try again in a moment. A busy machine responds late.' },
   );
 }

@@ -1,6 +1,6 @@
 import type { WarningCodes } from '../../../../shared/model/warning-codes.ts';
 
-/** The warnings of Pacemaker and of the load balancer. */
+/** The warning codes, each with its explanation, of Pacemaker and of the load balancer. */
 export const pacemakerWarnings: WarningCodes = {
   'address/nowhere': 'No node has the virtual IP address.',
   'address/twice': 'Several nodes have the virtual IP address.',

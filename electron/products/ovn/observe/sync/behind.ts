@@ -2,44 +2,55 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { KnownRow, Rows } from './rows.ts';
 
 /**
- * Milliseconds that a row must differ before it counts, because two servers do not send their changes at the same time.
+ * How long a row must differ before it counts, because two servers do not send their changes to the observer at the
+ * same time.
  */
-const settle = 300;
-/** Milliseconds after which a row that still differs means that the copy does not keep up. */
-const catchUp = 3000;
+const replicationGraceMs = 300;
+/** The time after which a row that still differs means that the backup does not keep up. */
+const catchUpTimeoutMs = 3000;
 
-/** How a copy differs from its source. */
+/**
+ * How an OVSDB replica differs from its source: rows that it lacks, rows with other contents, and rows that only it
+ * has.
+ */
 export interface RowDifference {
   readonly missing: readonly KnownRow[];
   readonly changed: readonly KnownRow[];
   readonly surplus: readonly KnownRow[];
 }
 
-/** @param exclude tables that are not replicated, e.g. `OVN_Northbound:Address_Set` */
-export function difference(source: Rows, copy: Rows, exclude: readonly string[] = []): RowDifference {
+/**
+ * Compares the rows of a replica with those of its source.
+ * @param exclude tables that are not replicated, e.g. `OVN_Northbound:Address_Set`
+ */
+export function difference(source: Rows, replicaRows: Rows, exclude: readonly string[] = []): RowDifference {
   const excluded = tableNames(exclude);
   const select = (rows: Rows, matches: (uuid: string, row: KnownRow) => boolean) =>
     [...rows].filter(([uuid, row]) => !excluded.has(row.table) && matches(uuid, row)).map(([, row]) => row);
   return {
-    missing: select(source, (uuid) => !copy.has(uuid)),
-    changed: select(source, (uuid, row) => copy.has(uuid) && copy.get(uuid)?.digest !== row.digest),
-    surplus: select(copy, (uuid) => !source.has(uuid)),
+    missing: select(source, (uuid) => !replicaRows.has(uuid)),
+    changed: select(source, (uuid, row) => replicaRows.has(uuid) && replicaRows.get(uuid)?.digest !== row.digest),
+    surplus: select(replicaRows, (uuid) => !source.has(uuid)),
   };
 }
 
 /**
- * Measures how many rows a backup is behind. A row counts after it has been missing or different for {@link settle} ms.
+ * Measures the replication lag of one backup in rows. A row counts once it has been missing or different for
+ * {@link replicationGraceMs}.
  */
 export class Behind {
   #since = new Map<string, Millis>();
 
   /**
+   * Compares the rows and updates how long each has differed.
    * @param exclude tables that are not replicated
-   * @returns the number of rows, and whether other rows differ that do not count yet: then call this again soon
+   * @returns `rows`: how many rows the backup is behind. `lagging`: how many of them have differed for
+   *   {@link catchUpTimeoutMs}. `young`: whether some have differed for less than that, so that this should be called
+   *   again soon
    */
   of(
     source: Rows,
-    copy: Rows,
+    replicaRows: Rows,
     exclude: readonly string[],
     now: Millis,
   ): { readonly rows: number; readonly lagging: number; readonly young: boolean } {
@@ -47,27 +58,27 @@ export class Behind {
     const since = new Map<string, Millis>();
     const note = (key: string) => since.set(key, this.#since.get(key) ?? now);
     for (const [uuid, row] of source)
-      if (!excluded.has(row.table) && copy.get(uuid)?.digest !== row.digest) note(`${uuid} ${row.digest}`);
-    for (const [uuid, row] of copy) if (!excluded.has(row.table) && !source.has(uuid)) note(uuid);
+      if (!excluded.has(row.table) && replicaRows.get(uuid)?.digest !== row.digest) note(`${uuid} ${row.digest}`);
+    for (const [uuid, row] of replicaRows) if (!excluded.has(row.table) && !source.has(uuid)) note(uuid);
     this.#since = since;
-    const older = (than: number) => [...since.values()].filter((at) => now - at >= than).length;
-    const lagging = older(catchUp);
-    return { rows: older(settle), lagging, young: lagging < since.size };
+    const countOlderThan = (ageMs: number) => [...since.values()].filter((at) => now - at >= ageMs).length;
+    const lagging = countOlderThan(catchUpTimeoutMs);
+    return { rows: countOlderThan(replicationGraceMs), lagging, young: lagging < since.size };
   }
 }
 
 /**
- * Rows in words, e.g. `2 rows: Logical_Switch sw-a, Port_Group pg`. Rows with a name come first.
- * @param most how many are listed
+ * Describes rows for a message, e.g. `2 rows: Logical_Switch sw-a, Port_Group pg`. Rows with a name come first.
+ * @param maxListed how many rows are named
  */
-export function rowWords(rows: readonly KnownRow[], most = 3): string {
-  const named = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, most);
-  const words = named.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));
+export function rowWords(rows: readonly KnownRow[], maxListed = 3): string {
+  const named = rows.toSorted((a, b) => Number(b.name !== '') - Number(a.name !== '')).slice(0, maxListed);
+  const labels = named.map(({ table, name }) => (name === '' ? table : `${table} ${name}`));
   const more = rows.length - named.length;
-  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${words.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  return `${rows.length} ${rows.length === 1 ? 'row' : 'rows'}: ${labels.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
-/** `Address_Set` for `OVN_Northbound:Address_Set`. */
+/** Strips the database from qualified table names, e.g. `Address_Set` from `OVN_Northbound:Address_Set`. */
 function tableNames(exclude: readonly string[]): ReadonlySet<string | undefined> {
   return new Set(exclude.map((table) => table.split(':').at(-1)));
 }

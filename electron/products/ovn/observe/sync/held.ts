@@ -1,11 +1,14 @@
 import type { Replica } from '../../../../../shared/model/database.ts';
 
-/** A socket that does not exist. A backup of it keeps its rows, and can only be read. */
+/**
+ * The path of a socket that does not exist. Actions make an active OVSDB server a backup of it to hold its writes: the
+ * server keeps its rows, and becomes read-only.
+ */
 export const nowhere = '/run/nowhere';
 
 /**
- * Whether a server was active until an action made it refuse writes. Unlike other backups, it can have the only copy of
- * a row.
+ * Whether a server is held: it was active until an action made it read-only by pointing it at
+ * {@link nonexistentSocket}. Unlike other backups, it can be the only server that has a row.
  */
 export const isHeld = (replica: Replica | undefined): boolean =>
   replica?.sync?.from.startsWith(`unix:${nowhere}`) === true;

@@ -5,28 +5,35 @@ import type { Quote } from '../../../../../shared/model/quote.ts';
 import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { noSpace } from '../ovsdb/server-log.ts';
 
-/** Milliseconds after which an active server that does not respond counts as hanging. A busy machine responds late. */
-const hangsAfter = 5000;
+/**
+ * The time after which an active server that does not respond counts as hung. It is long, because a busy machine
+ * responds late.
+ */
+const hangThresholdMs = 5000;
 
-/** What was measured of one copy. */
+/** What the observer has measured of one replica of an active-backup database. */
 export interface CopyFacts {
-  /** Short name of the database, e.g. `OVN NB`. */
+  /** The short name of the database, e.g. `OVN NB`. */
   readonly short: string;
-  /** Number of rows that it has lacked for longer than replication takes; 0 if it keeps up. */
+  /** The number of rows that it has lacked for longer than replication takes; 0 if it keeps up. */
   readonly lagging: number;
-  /** Why its last write failed. Null if it succeeded, or if that is not known. */
+  /** The log line that says why its last write failed. Null if it succeeded, or if that is not known. */
   readonly failedWrite: Quote | null;
   readonly isDiskFull: boolean;
 }
 
-/** Why a copy that responds cannot be used, though its server reports no problem. Null if there is no known reason. */
+/**
+ * Diagnoses why a responding replica of an active-backup database cannot be used, although its server reports no
+ * problem: it cannot write, or does not catch up. Returns null if there is no known reason.
+ */
 export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyFacts): Impairment | null {
   const { short, lagging, failedWrite } = facts;
   const isFull = leads !== null && facts.isDiskFull;
-  // The failure stays the last line of the log until a client writes again, also when there is room by now.
+  // A failure for lack of space only counts while the disk is full, because it stays the last line of the log until a
+  // client writes again.
   const failed = leads === true && (isFull || failedWrite?.text.includes(noSpace) === false) ? failedWrite : null;
   if (failed !== null || isFull) {
-    // A backup that cannot write stops replicating and calls itself active.
+    // A backup that cannot write stops replicating and reports itself as active.
     const role = failed === null ? '' : ' If it was a backup before, make it a backup again.';
     return {
       cause: 'cannot-write',
@@ -35,7 +42,7 @@ export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyF
       ...(failed === null ? {} : { quote: failed }),
     };
   }
-  // A disconnected backup has a warning with that cause.
+  // A disconnected backup is skipped, because it has a warning with that cause.
   if (leads !== false || lagging === 0 || cut === true) return null;
   const rows = `${lagging} ${lagging === 1 ? 'row' : 'rows'}`;
   return {
@@ -46,7 +53,8 @@ export function syncImpairment({ node, leads, sync, cut }: Replica, facts: CopyF
 }
 
 /**
- * Why clients cannot write although one copy is active: it cannot write either, or does not respond. Null if they can.
+ * Diagnoses why clients cannot write although a server is active: it cannot write to its disk, or does not respond.
+ * Returns null if neither is the case.
  */
 export function syncOutage(replicas: readonly Replica[], now: Millis): Outage | null {
   const active = replicas.filter(({ answers, leads }) => answers && leads === true);
@@ -56,7 +64,7 @@ export function syncOutage(replicas: readonly Replica[], now: Millis): Outage | 
     return isBroken && first.impaired !== undefined ? { why: first.impaired.message } : null;
   }
   const hung = replicas.find(
-    (replica) => mayBeActive(replica) && replica.asking !== true && now - (replica.observedAt ?? now) > hangsAfter,
+    (replica) => mayBeActive(replica) && replica.asking !== true && now - (replica.observedAt ?? now) > hangThresholdMs,
   );
   return hung === undefined ? null : { why: `${hung.node} is active, but does not respond` };
 }

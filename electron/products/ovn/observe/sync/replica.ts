@@ -3,11 +3,11 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedNode } from '../../../../core/observers/node-sources.ts';
 import type { SyncStatus } from './status.ts';
 
-/** The part of a SyncSource that a replica needs. */
+/** The properties of a `SyncSource`, the observer of one active-backup server, from which its replica is built. */
 export interface SyncFacts {
   readonly answers: boolean;
   readonly absent: boolean;
-  /** No server listens, but there was one. */
+  /** Whether no server listens, although the node has had one. */
   readonly stopped: boolean;
   readonly lastAnswerAt: Millis | null;
   readonly status: SyncStatus | null;
@@ -15,9 +15,9 @@ export interface SyncFacts {
 }
 
 /**
- * Combines what is known about one copy. If its server does not respond, the replica has the last known values,
- * `answers` is false, and `kind` is the reason. A node that never had a server has no copy: this is known, so `answers`
- * is true.
+ * Combines the facts about an active-backup server into the `Replica` that Quorate shows. If the server does not
+ * respond, the replica has the last known values, `answers` is false, and `kind` is the reason. A node that never had a
+ * server has the kind `none`. That is a definite result, so `answers` is true.
  */
 export function syncReplica(facts: {
   readonly node: WatchedNode;
@@ -27,7 +27,7 @@ export function syncReplica(facts: {
   readonly nodeAt: (address: string) => string | null;
 }): Replica {
   const { node, source, asking, behind, nodeAt } = facts;
-  const kind = kindOf(node, source);
+  const kind = getKind(node, source);
   const status = source?.status ?? null;
   const isActive = status === null ? null : status.state === 'active';
   const from = status?.from ?? null;
@@ -60,7 +60,7 @@ export function syncReplica(facts: {
   });
 }
 
-function kindOf({ state }: WatchedNode, source: SyncFacts | null): ReplicaKind {
+function getKind({ state }: WatchedNode, source: SyncFacts | null): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || source === null) return 'unknown';

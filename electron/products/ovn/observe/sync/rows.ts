@@ -8,25 +8,25 @@ import type { OvnDatabase } from '../ovsdb/database-server.ts';
 import { OvsdbConnection } from '../ovsdb/ovsdb-connection.ts';
 
 /**
- * What is needed to compare a row in two copies. Replication keeps the UUIDs (replication.c), so they identify a row in
- * both.
+ * A summary of an OVSDB row, by which it is compared between two replicas. Replication preserves the UUIDs
+ * (replication.c), so they identify a row in both.
  */
 export interface KnownRow {
   readonly table: string;
-  /** Empty if the row has no name. */
+  /** The row's name, or an empty string if it has none. */
   readonly name: string;
-  /** Hash of all columns except the ephemeral ones, which are not replicated. */
+  /** A hash of all columns except the ephemeral ones, which are not replicated. */
   readonly digest: string;
 }
 
-/** By UUID. */
+/** The summaries of all rows of a replica, by UUID. */
 export type Rows = ReadonlyMap<string, KnownRow>;
 
-const timeout = 10_000;
+const requestTimeoutMs = 10_000;
 
 /**
- * Hashes of all rows of one database on one node. A `monitor` (RFC 7047) keeps them up to date: it transfers the
- * contents once, and then every row that changes.
+ * Maintains the hashes of all rows of one database on one node, so that a backup can be compared with its source. A
+ * `monitor` (RFC 7047) keeps them up to date: it transfers the contents once, and then every row that changes.
  */
 export class SyncRows {
   readonly #connection: OvsdbConnection;
@@ -49,12 +49,12 @@ export class SyncRows {
       name: `contents of ${database.name} on ${node}`,
       now,
       probe: null,
-      onSession: (session) => void this.#follow(session),
+      onSession: (session) => void this.#monitor(session),
       onChange: () => {},
     });
   }
 
-  /** Null while the contents are unknown. */
+  /** The rows, or null while the contents are unknown. */
   get rows(): Rows | null {
     return this.#loaded && this.#connection.answers ? this.#rows : null;
   }
@@ -63,22 +63,22 @@ export class SyncRows {
     this.#connection.close();
   }
 
-  async #follow(session: JsonRpcSession): Promise<void> {
+  async #monitor(session: JsonRpcSession): Promise<void> {
     const { name } = this.options.database;
     this.#loaded = false;
-    const early: Json[] = [];
+    const queuedUpdates: Json[] = [];
     session.onNotify((method, params) => {
       if (method !== 'update' || !Array.isArray(params)) return;
       const updates = (params as readonly Json[])[1] ?? {};
-      if (!this.#loaded) early.push(updates);
+      if (!this.#loaded) queuedUpdates.push(updates);
       else this.#apply(updates);
     });
     try {
-      const schema = await session.call('get_schema', [name], timeout);
-      const contents = await session.call('monitor', [name, 'rows', monitorRequest(schema)], timeout);
+      const schema = await session.call('get_schema', [name], requestTimeoutMs);
+      const contents = await session.call('monitor', [name, 'rows', monitorRequest(schema)], requestTimeoutMs);
       this.#rows = new Map();
       this.#loaded = true;
-      for (const updates of [contents, ...early]) this.#apply(updates);
+      for (const updates of [contents, ...queuedUpdates]) this.#apply(updates);
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       session.close();
@@ -89,15 +89,15 @@ export class SyncRows {
     for (const [table, rows] of Object.entries(updates as Record<string, Record<string, { new?: Row }>>))
       for (const [uuid, { new: row }] of Object.entries(rows)) {
         if (row === undefined) this.#rows.delete(uuid);
-        else this.#rows.set(uuid, { table, name: nameOf(row), digest: digest(row) });
+        else this.#rows.set(uuid, { table, name: getRowName(row), digest: digest(row) });
       }
     this.options.onChange();
   }
 }
 
 /**
- * The request for all columns of all tables, except the ephemeral ones.
- * @param schema the answer of `get_schema` (RFC 7047 section 3.2)
+ * Builds the monitor request for all columns of all tables, except the ephemeral ones.
+ * @param schema the response to `get_schema` (RFC 7047 section 3.2)
  */
 export function monitorRequest(schema: Json): Record<string, { readonly columns: readonly string[] }[]> {
   const { tables } = schema as unknown as {
@@ -116,6 +116,6 @@ function digest(row: Row): string {
   return createHash('sha1').update(JSON.stringify(columns)).digest('base64');
 }
 
-function nameOf(row: Row): string {
+function getRowName(row: Row): string {
   return text(row['name']) || text(row['logical_port']) || text(row['hostname']);
 }

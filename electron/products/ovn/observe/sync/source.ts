@@ -7,37 +7,40 @@ import { connectionsOf } from '../raft/peer-connections.ts';
 import { readSyncStatus, type SyncStatus } from './status.ts';
 
 export interface SyncSourceOptions extends Pick<ServerOptions, 'sockets' | 'node' | 'database' | 'now'> {
-  /** `role`: another role or source, or it started or stopped responding. `same`: an answer like the last one. */
+  /**
+   * Called with `role` if the server has another role or source, or has started or stopped responding. Called with
+   * `same` for a response like the last one.
+   */
   readonly onChange: (what: 'role' | 'same') => void;
 }
 
 /**
- * Milliseconds between two questions. This is less than `probe.idle`, so that no server needs an `echo` in addition.
+ * The interval between two polls while all is well. It is less than `serverInactivityProbe.idleMs`, so that no server
+ * needs an `echo` in addition.
  */
 export const calmPace = 900;
-const statusTimeout = 2000;
-/** Milliseconds after which a status is out of date. */
-const statusLife = 15_000;
+const statusTimeoutMs = 2000;
+/** The age at which a status is stale. */
+const maxStatusAgeMs = 15_000;
 /**
- * Milliseconds for which an established connection is not checked again if the status stays the same and `ask` is not
- * called. A check takes 10 ms of processor time in the node, a hundred times as much as a question to the server,
- * because the kernel goes through the table of all its sockets.
+ * How long an established connection is not checked again, if the status stays the same and `poll` is not called. A
+ * check takes 10 ms of processor time in the node, a hundred times as much as a request to the server, because the
+ * kernel goes through the table of all its sockets.
  */
-const connectionLife = 5000;
+const connectionCacheMs = 5000;
 
 /**
- * One database of an active-backup pair on one node: whether its server responds, its `sync-status`, and whether its
- * process has a connection to the source in that status. The server pushes none of this, so it is read at a regular
- * pace.
+ * Observes one server of an active-backup database: whether it responds, its `sync-status`, and whether its process has
+ * a connection to the source in that status. The server pushes none of this, so it is polled.
  */
 export class SyncSource {
   readonly #server: DatabaseServer;
   #status: SyncStatus | null = null;
   #connected: boolean | null = null;
   #statusAt: Millis | null = null;
-  /** When its connections were last read; null if they must be read again. */
+  /** When its connections were last read, or null if they must be read again. */
   #connectionsAt: Millis | null = null;
-  /** The status belongs to the current session. After a restart a server may have another role. */
+  /** Whether the status belongs to the current session. After a restart, a server may have another role. */
   #isCurrent = false;
   #absentAt: Millis | null = null;
   /** Whether there is a database file on a node without a server; null while unknown. */
@@ -52,7 +55,7 @@ export class SyncSource {
       onSession: () => (this.#isCurrent = false),
       begin: async () => undefined,
       onBegun: () => void this.ask(),
-      question: (session) => this.#askStatus(session),
+      question: (session) => this.#pollStatus(session),
       onChange: () => this.#serverChanged(),
     });
   }
@@ -61,42 +64,42 @@ export class SyncSource {
     return this.options.node;
   }
 
-  /** The server responds, and has reported its role. */
+  /** Whether the server responds, and has reported its role. */
   get answers(): boolean {
     return this.#server.responds && this.#isCurrent;
   }
 
-  /** The server responds, or the node reports that there is none. */
+  /** Whether the server responds, or the node reports that there is none. */
   get nodeResponds(): boolean {
     return this.answers || this.absent;
   }
 
-  /** The first answer is still missing, and nothing has failed. */
+  /** Whether the first response is still outstanding, and nothing has failed. */
   get asking(): boolean {
     const { asking, responds } = this.#server;
     return asking || (responds && this.#status === null) || (this.absent && !this.#isExplained);
   }
 
-  /** No server listens on this node. */
+  /** Whether no server listens on this node. */
   get absent(): boolean {
     return this.#server.absent;
   }
 
-  /** No server listens, but there was one: it has responded before, or there is a database file. */
+  /** Whether no server listens, although there was one: it has responded before, or there is a database file. */
   get stopped(): boolean {
     return this.absent && (this.#status !== null || this.#hasFile === true);
   }
 
-  /** Null until the server has reported its role, or the node has reported that there is none. */
+  /** When the server last responded, or when the node reported that there is none. Null before either. */
   get lastAnswerAt(): Millis | null {
     if (this.#status === null) return this.#absentAt;
     return Math.max(this.#server.lastAnswerAt ?? 0, this.#statusAt ?? 0);
   }
 
-  /** The last known status; null if the server responds but this status is out of date. */
+  /** The last known status. Null if there is none, or if the server responds but the status is stale. */
   get status(): SyncStatus | null {
-    const old = this.answers && this.options.now() - (this.#statusAt ?? 0) > statusLife;
-    return old ? null : this.#status;
+    const isStale = this.answers && this.options.now() - (this.#statusAt ?? 0) > maxStatusAgeMs;
+    return isStale ? null : this.#status;
   }
 
   /** Whether its process has an established connection to the source in its status; null while unknown. */
@@ -104,29 +107,29 @@ export class SyncSource {
     return this.#connected;
   }
 
-  /** Everything that can be known now has been read. */
+  /** Whether everything that can be known at present has been read. */
   get settled(): boolean {
     return this.answers || (this.absent && this.#isExplained) || (!this.absent && this.#server.silent);
   }
 
-  /** For monitors of the contents; null while the server does not respond. */
+  /** The monitors of the current session, for reading the contents. Null while the server does not respond. */
   get monitors(): Monitors | null {
     return this.answers ? this.#server.monitors : null;
   }
 
-  /** 2: accepts writes. 0: only reads, and may be behind. */
+  /** How current the server's contents are. 2: it accepts writes. 0: it is read-only, and may be behind. */
   get rank(): 0 | 2 {
     return this.status?.state === 'active' ? 2 : 0;
   }
 
-  /** @param pace milliseconds between two questions */
-  setPace(pace: number): void {
-    this.#server.setPace(pace);
+  /** Sets the interval between two polls. */
+  setPace(intervalMs: number): void {
+    this.#server.setPace(intervalMs);
   }
 
   /**
-   * Reads status and connection now, because something has changed. Resolves after the answer or its time limit; never
-   * rejects.
+   * Polls the status and the connection at once, because something has changed. Resolves after the response or its
+   * timeout, and never rejects.
    */
   ask(): Promise<void> {
     this.#connectionsAt = null;
@@ -144,18 +147,20 @@ export class SyncSource {
     this.options.onChange('role');
   }
 
-  /** It is known whether an absent server was stopped or never existed. */
+  /** Whether it is known if an absent server was stopped or never existed. */
   get #isExplained(): boolean {
     return this.#status !== null || this.#hasFile !== null || this.options.database.file === undefined;
   }
 
-  /** Looks for a database file. Its first bytes are enough; for a missing file the stream ends at once. */
+  /**
+   * Checks whether there is a database file. Its first bytes are enough; for a missing file the stream ends at once.
+   */
   #findFile(): void {
     const { sockets, database, onChange } = this.options;
     if (database.file === undefined) return;
     this.#stopReading();
     const file = sockets.open(`file:${database.file}`);
-    const found = (hasFile: boolean) => {
+    const setHasFile = (hasFile: boolean) => {
       this.#stopReading = () => {};
       if (this.#hasFile === hasFile) return;
       this.#hasFile = hasFile;
@@ -165,11 +170,11 @@ export class SyncSource {
     file.onText(() => {
       if (isDone) return;
       isDone = true;
-      found(true);
+      setHasFile(true);
       file.close();
     });
     file.onClose(() => {
-      if (!isDone) found(false);
+      if (!isDone) setHasFile(false);
     });
     this.#stopReading = () => {
       isDone = true;
@@ -177,12 +182,12 @@ export class SyncSource {
     };
   }
 
-  async #askStatus(session: JsonRpcSession): Promise<void> {
+  async #pollStatus(session: JsonRpcSession): Promise<void> {
     const { now, onChange } = this.options;
     try {
-      const timeout = this.#statusAt === null ? firstAnswer : statusTimeout;
-      const answer = await session.call('ovsdb-server/sync-status', [], timeout);
-      const status = readSyncStatus(typeof answer === 'string' ? answer : '');
+      const timeoutMs = this.#statusAt === null ? firstAnswer : statusTimeoutMs;
+      const response = await session.call('ovsdb-server/sync-status', [], timeoutMs);
+      const status = readSyncStatus(typeof response === 'string' ? response : '');
       const connected = await this.#isConnectedTo(status.from);
       const before = [this.#status, this.#connected];
       const isFirst = !this.#isCurrent;
@@ -190,8 +195,8 @@ export class SyncSource {
       this.#status = status;
       this.#connected = connected;
       this.#statusAt = now();
-      const moved = isFirst || JSON.stringify(before) !== JSON.stringify([status, connected]);
-      onChange(moved ? 'role' : 'same');
+      const hasChanged = isFirst || JSON.stringify(before) !== JSON.stringify([status, connected]);
+      onChange(hasChanged ? 'role' : 'same');
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
     }
@@ -201,14 +206,14 @@ export class SyncSource {
     const { sockets, database, now } = this.options;
     if (source === null) return false;
     const isKnown = this.#connected === true && source === this.#status?.from && this.#connectionsAt !== null;
-    if (isKnown && now() - (this.#connectionsAt ?? 0) < connectionLife) return true;
+    if (isKnown && now() - (this.#connectionsAt ?? 0) < connectionCacheMs) return true;
     this.#connectionsAt = now();
-    const connections = await connectionsOf(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeout);
+    const connections = await connectionsOf(sockets, database.ctl.replace(/\.ctl$/, '.pid'), statusTimeoutMs);
     return connections === null ? null : connections.some(leadsTo(source));
   }
 }
 
-/** Whether a connection leads to that source, e.g. `tcp:172.28.31.11:6641`. */
+/** Returns a predicate for connections to this source, e.g. `tcp:172.28.31.11:6641`. */
 function leadsTo(source: string): (one: { readonly address: string; readonly port: number }) => boolean {
   const [, address, port] = /^(?:tcp|ssl):\[?([^\]]+?)\]?:(\d+)$/.exec(source) ?? [];
   return (one) => one.address === address && one.port === Number(port);

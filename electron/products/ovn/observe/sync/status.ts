@@ -1,8 +1,11 @@
 import { LabError } from '../../../../../shared/errors.ts';
 
-/** The output of `ovn-appctl -t … ovsdb-server/sync-status`. */
+/**
+ * The parsed output of `ovn-appctl -t … ovsdb-server/sync-status`, in which a server of an active-backup database
+ * reports its role.
+ */
 export interface SyncStatus {
-  /** As printed. */
+  /** The role, as printed. */
   readonly state: 'active' | 'backup';
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`; null for an active server. */
   readonly from: string | null;
@@ -12,8 +15,8 @@ export interface SyncStatus {
    */
   readonly line: string | null;
   /**
-   * The line begins with `replicating`. This is still the case long after the source died, so it does not prove
-   * anything.
+   * Whether the line begins with `replicating`. It still does long after the source has died, so this does not prove
+   * that replication works.
    */
   readonly replicating: boolean;
   /** Tables that are not replicated, e.g. `OVN_Northbound:Address_Set`. Only printed with `replicating`. */
@@ -23,9 +26,9 @@ export interface SyncStatus {
 const sourceLine = /^(?:replicating: |connecting: |not connected to |Replication to \()([^\s,)]+)/;
 
 /**
- * Reads the output of `sync-status`. The order of the lines differs: `database:` is the last one in OVS 3.1, and the
+ * Parses the output of `sync-status`. The order of the lines differs: `database:` is the last one in OVS 3.1, and the
  * first one in 3.5.
- * @throws LabError 'source/unreadable' without a line `state:`
+ * @throws LabError 'source/unreadable' if there is no line `state:`
  * @see https://github.com/openvswitch/ovs/blob/main/ovsdb/replication.c replication_status
  */
 export function readSyncStatus(text: string): SyncStatus {

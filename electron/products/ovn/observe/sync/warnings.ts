@@ -11,60 +11,60 @@ import { splitWords } from './split-words.ts';
 import type { RowDifference } from './behind.ts';
 
 /**
- * Milliseconds that a problem must last. After a promotion the servers report their roles one by one, and a backup
- * needs a moment to connect.
+ * How long each problem must persist before it is reported. After a promotion the servers report their roles one by
+ * one, and a backup needs a moment to connect.
  */
-const delays = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
-/** Milliseconds that the first comparison of the rows in a split may take. */
-const firstComparison = 5000;
+const debounceMs = { role: 500, connection: 2000, stopped: 2000, silent: 3000 };
+/** How long the first comparison of the rows in a split brain may take. */
+const firstComparisonTimeoutMs = 5000;
 
-/** What the warnings need to know about a database. */
+/** What the warnings need to know about an active-backup database. */
 export interface SyncSubject {
   view(): DatabaseView;
-  /** How the copy on one node differs from the copy on another; null while one of them is unknown. */
+  /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
   difference(source: string, copy: string): RowDifference | null;
 }
 
 export interface SyncFacts {
-  /** Name of the lab, for commands. */
+  /** The name of the lab, for suggested commands. */
   readonly lab: string;
   readonly subjects: readonly SyncSubject[];
 }
 
 /**
- * Warnings about databases without votes: several active copies, none, and backups that replicate nothing, even if they
- * report that they do.
+ * Returns the warnings about active-backup databases: several active servers, none, and backups that replicate nothing
+ * even if they report that they do.
  */
 export function syncWarnings({ lab, subjects }: SyncFacts, lasts: Lasts): readonly Warning[] {
   return subjects.flatMap((subject) => {
     const database = subject.view();
     const { state } = quorumOf(database);
-    if (state === 'split') return split(lab, subject, lasts);
-    if (state === 'no-leader') return noneActive(lab, database, lasts);
+    if (state === 'split') return splitWarnings(lab, subject, lasts);
+    if (state === 'no-leader') return noActiveWarnings(lab, database, lasts);
     const hung = state === 'unknown' && database.outage !== undefined ? database.replicas.find(mayBeActive) : undefined;
-    if (hung !== undefined) return activeHangs(lab, database, hung.node);
+    if (hung !== undefined) return hungActiveWarnings(lab, database, hung.node);
     return database.replicas.flatMap((replica) => [
-      ...notInSync({ lab, database }, replica, lasts),
-      ...(state === 'quorum' ? backupDown({ lab, database }, replica, lasts) : []),
+      ...outOfSyncWarnings({ lab, database }, replica, lasts),
+      ...(state === 'quorum' ? backupDownWarnings({ lab, database }, replica, lasts) : []),
     ]);
   });
 }
 
-function split(lab: string, subject: SyncSubject, lasts: Lasts): readonly Warning[] {
+function splitWarnings(lab: string, subject: SyncSubject, lasts: Lasts): readonly Warning[] {
   const database = subject.view();
   const { id, short, promotedBy } = database;
   const { leaders } = quorumOf(database);
-  const words = splitWords(subject, leaders);
-  // `quorate inspect` waits for the comparison, but not forever.
-  if (words === null) lasts(`${id} contents`, firstComparison);
-  if (!lasts(`${id} split`, delays.role)) return [];
+  const differences = splitWords(subject, leaders);
+  // Registering a pending debounce makes `quorate inspect` wait for the comparison, but not forever.
+  if (differences === null) lasts(`${id} contents`, firstComparisonTimeoutMs);
+  if (!lasts(`${id} split`, debounceMs.role)) return [];
   const both = leaders.length === 2 ? 'both' : 'all';
   const choices = leaders.map((node) => actionRemedy('mend', node));
   const commands = choices.map((one) => quoted(lab, one));
   return [
     {
       code: 'database/split',
-      message: `${short} is split: ${listed(leaders)} are active, and ${both} accept writes. ${words ?? 'Their rows have not been compared yet.'}`,
+      message: `${short} is split: ${listed(leaders)} are active, and ${both} accept writes. ${differences ?? 'Their rows have not been compared yet.'}`,
       ...(promotedBy === undefined
         ? {
             fix: `Choose the node that keeps its rows: ${listed(commands, 'or')}. Rows that only the others have are saved in a file there.`,
@@ -76,10 +76,10 @@ function split(lab: string, subject: SyncSubject, lasts: Lasts): readonly Warnin
   ];
 }
 
-function noneActive(lab: string, database: DatabaseView, lasts: Lasts): readonly Warning[] {
+function noActiveWarnings(lab: string, database: DatabaseView, lasts: Lasts): readonly Warning[] {
   const { leaders, voting: backups } = quorumOf(database);
   const { id, short, replicas } = database;
-  if (!lasts(`${id} none`, delays.role)) return [];
+  if (!lasts(`${id} none`, debounceMs.role)) return [];
   const [cut] = leaders;
   const paused = replicas.find(({ kind }) => kind === 'frozen')?.node;
   const stopped = replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => node);
@@ -89,18 +89,21 @@ function noneActive(lab: string, database: DatabaseView, lasts: Lasts): readonly
       : backups.length > 0
         ? `${short} has no active copy, so writes fail. The ${plural(backups.length, 'copy', 'copies')} on ${listed(backups)} can only be read.`
         : `${short} has no active copy, so writes fail. Its servers on ${listed(stopped)} are stopped.`;
-  const other = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
-  const advice = activation(lab, database, backups);
-  return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${other}`, database: id }];
+  const alternativeFix = cut !== undefined ? ` · Reconnect ${cut}` : paused === undefined ? '' : ` · Resume ${paused}`;
+  const advice = suggestActivation(lab, database, backups);
+  return [{ code: 'database/no-active', message, ...advice, fix: `${advice.fix}${alternativeFix}`, database: id }];
 }
 
-/** The copies on the other nodes are not in sync either, but that is no separate problem. */
-function activeHangs(lab: string, database: DatabaseView, node: string): readonly Warning[] {
+/**
+ * Returns the warning about an active server that hangs. The backups are then out of sync too, but that is not reported
+ * separately.
+ */
+function hungActiveWarnings(lab: string, database: DatabaseView, node: string): readonly Warning[] {
   const { id, short, promotedBy } = database;
   const backups = quorumOf(database).voting;
   const [backup] = backups;
   const message = `The active server of ${short} on ${node} does not respond, so writes fail.`;
-  // If it is not killed first, it may respond again later. Two servers would then be active.
+  // A failover must kill the hung server first. Otherwise it may resume later, and two servers would be active.
   const restart = advise(lab, 'A restart keeps its rows', { do: 'restart', nodes: [node] });
   const failover =
     backup === undefined
@@ -114,9 +117,10 @@ function activeHangs(lab: string, database: DatabaseView, node: string): readonl
 }
 
 /**
- * How to get an active copy: the server that was active has all rows, and of the backups the one that lacked fewest.
+ * Suggests how to get an active server again: start the one that was active, which has all rows, or promote the backup
+ * that lacked the fewest.
  */
-function activation(
+function suggestActivation(
   lab: string,
   { promotedBy, replicas }: DatabaseView,
   responding: readonly string[],
@@ -140,8 +144,11 @@ function activation(
   return { fix: `${start.fix} · ${promote.fix}`, remedies: [...start.remedies, ...promote.remedies] };
 }
 
-/** A manager stops servers on purpose, and reports those that fail. */
-function backupDown(
+/**
+ * Returns the warning about a backup that is stopped or unresponsive. There is none under a failover manager, which
+ * stops servers on purpose and reports those that fail.
+ */
+function backupDownWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   { node, kind, answers, asking }: Replica,
   lasts: Lasts,
@@ -149,7 +156,7 @@ function backupDown(
   const { id, short, promotedBy } = database;
   const isStopped = kind === 'stopped';
   if (promotedBy !== undefined || answers || asking === true || !(isStopped || kind === 'unknown')) return [];
-  if (!lasts(`${id} ${node} ${kind}`, isStopped ? delays.stopped : delays.silent)) return [];
+  if (!lasts(`${id} ${node} ${kind}`, isStopped ? debounceMs.stopped : debounceMs.silent)) return [];
   const restart = advise(lab, 'If it hangs', { do: 'restart', nodes: [node] });
   const advice = isStopped
     ? advise(lab, 'Start it in its last role', actionRemedy('start-servers', node))
@@ -158,7 +165,7 @@ function backupDown(
   return [{ code: 'replica/stopped', message, ...advice, node, database: id, unfinished: true }];
 }
 
-function notInSync(
+function outOfSyncWarnings(
   { lab, database }: { readonly lab: string; readonly database: DatabaseView },
   replica: Replica,
   lasts: Lasts,
@@ -166,16 +173,16 @@ function notInSync(
   const following = followingOf(replica, database);
   const { id, short } = database;
   const { node, sync } = replica;
-  if (following?.state !== 'outOfSync' || !lasts(`${id} ${node}`, delays.connection)) return [];
+  if (following?.state !== 'outOfSync' || !lasts(`${id} ${node}`, debounceMs.connection)) return [];
   const source = database.replicas.find((one) => one.node === sync?.node);
   const isChain = source?.answers === true && source.leads === false;
   const code = isChain ? 'replica/backup-of-backup' : 'replica/not-in-sync';
   const status = replica.status === null ? '' : ` Its own status is \`${replica.status}\`.`;
   const message = `The copy of ${short} on ${node} is not in sync: ${following.why}.${status}`;
   const { leader } = quorumOf(database);
-  // A manager such as Pacemaker sets the source of its backups itself, and would undo this.
-  const byHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
-  const fix = byHand
+  // A failover manager such as Pacemaker sets the source of its backups itself, and would undo a manual change.
+  const canRepointByHand = database.promotedBy === undefined && leader !== null && leader !== sync?.node;
+  const fix = canRepointByHand
     ? advise(
         lab,
         `Let ${node} replicate from ${leader}`,

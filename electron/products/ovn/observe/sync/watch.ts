@@ -19,40 +19,40 @@ import { ovsdbSync } from '../../traits.ts';
 export interface SyncWatchOptions {
   readonly sockets: (nodeId: string) => NodeSockets;
   readonly now: () => Millis;
-  /** Node of the lab with that address; null for a virtual address. */
+  /** Returns the lab's node with this address, or null for a virtual address. */
   readonly nodeAt: (address: string) => string | null;
-  /** What promotes a copy, e.g. `Pacemaker`; absent if the user does. */
+  /** The failover manager that promotes a backup, e.g. `Pacemaker`. Omitted if the user does it. */
   readonly promotedBy?: string;
   readonly isDiskFull: (node: string, database: OvnDatabase) => boolean;
   readonly onChange: () => void;
-  /** See `ObservedLab.confirmed`. */
+  /** Called when a poll has only confirmed the previous state (see `ObservedLab.confirmed`). */
   readonly onConfirm: () => void;
 }
 
 /**
- * Milliseconds between two questions to each server: while all is well, for `hurryFor` after a problem started, and
- * later.
+ * The interval between two polls of each server: while all is well, for `fastPollingDurationMs` after a problem has
+ * started, and after that.
  */
-const pace = { calm: calmPace, news: 100, stalled: 500 };
-const hurryFor = 30_000;
-/** Milliseconds for which changes are collected, to compare them together. */
-const comparePace = 150;
-/** The same before the first comparison, because somebody may wait for it. */
-const firstCompare = 10;
+const pollIntervalMs = { healthy: calmPace, newProblem: 100, stalled: 500 };
+const fastPollingDurationMs = 30_000;
+/** How long changes of rows are collected, to compare them together. */
+const compareDelayMs = 150;
+/** The shorter delay before the first comparison, for which a caller may be waiting. */
+const firstCompareDelayMs = 10;
 
 /**
- * One database over all nodes that is replicated by `--sync-from`: which copy is active, what each backup replicates,
- * and how far it is behind.
+ * Observes one active-backup database (replicated by `--sync-from`) across all nodes: which server is active, what each
+ * backup replicates, and how far it is behind.
  */
 export class SyncWatch {
   readonly #sources: NodeSources<SyncSource>;
   readonly #contents: NodeSources<SyncRows & { readonly asking: boolean }>;
-  readonly #behind = new Map<string, { readonly over: Behind; rows: number | null; lagging: number }>();
-  readonly #writes = new Map<string, FailedWrites>();
+  readonly #lagByNode = new Map<string, { readonly over: Behind; rows: number | null; lagging: number }>();
+  readonly #failedWrites = new Map<string, FailedWrites>();
   readonly #leaderless = new Leaderless();
   #hasProblem = false;
-  #pace: number = pace.calm;
-  #stopHurry: () => void = () => {};
+  #pollIntervalMs: number = pollIntervalMs.healthy;
+  #cancelSlowdown: () => void = () => {};
   #comparing = false;
   #stopCompare: () => void = () => {};
   #view: DatabaseView | null = null;
@@ -69,8 +69,8 @@ export class SyncWatch {
         node: node.name,
         database,
         now,
-        onChange: (what) => {
-          if (this.#sources.of(node.name) === source) this.#changed(what);
+        onChange: (change) => {
+          if (this.#sources.of(node.name) === source) this.#changed(change);
         },
       });
       return source;
@@ -82,7 +82,7 @@ export class SyncWatch {
           node: node.name,
           database,
           now,
-          onChange: () => this.#compareSoon(this.measured ? comparePace : firstCompare),
+          onChange: () => this.#compareSoon(this.measured ? compareDelayMs : firstCompareDelayMs),
         }),
         { asking: false },
       ),
@@ -94,7 +94,8 @@ export class SyncWatch {
   }
 
   /**
-   * The servers whose rows may be shown. A backup that cannot write calls itself active, but its rows are out of date.
+   * The servers whose rows may be shown. Impaired active servers are left out if another is healthy: a backup that
+   * cannot write reports itself as active, but its rows are stale.
    */
   get readable(): readonly SyncSource[] {
     const active = this.view().replicas.filter(({ answers, leads }) => answers && leads === true);
@@ -105,7 +106,8 @@ export class SyncWatch {
   nodes(nodes: readonly WatchedNode[]): void {
     this.#sources.set(nodes);
     this.#contents.set(nodes);
-    for (const id of this.#writes.keys()) if (!nodes.some((node) => node.id === id)) this.#writes.delete(id);
+    for (const id of this.#failedWrites.keys())
+      if (!nodes.some((node) => node.id === id)) this.#failedWrites.delete(id);
     this.#changed('role');
     for (const source of this.sources) void source.ask();
   }
@@ -119,19 +121,19 @@ export class SyncWatch {
     return this.#sources.asking(node);
   }
 
-  /** Other sources changed. */
+  /** Discards the cached view, because other sources have changed. */
   refresh(): void {
     this.#view = null;
   }
 
-  /** Every backup that follows its source was compared with it at least once. */
+  /** Whether every backup that follows its source has been compared with it at least once. */
   get measured(): boolean {
     return this.view().replicas.every(
       (replica) => followingOf(replica, this.view())?.state !== 'follows' || replica.sync?.behind !== null,
     );
   }
 
-  /** How the copy on one node differs from the copy on another; null while one of them is unknown. */
+  /** Returns how the replica on one node differs from that on another, or null while the rows of either are unknown. */
   difference(source: string, copy: string): RowDifference | null {
     const [a, b] = [this.#rows(source), this.#rows(copy)];
     return a === null || b === null ? null : difference(a, b);
@@ -139,7 +141,7 @@ export class SyncWatch {
 
   close(): void {
     this.#closed = true;
-    this.#stopHurry();
+    this.#cancelSlowdown();
     this.#stopCompare();
     this.#sources.close();
     this.#contents.close();
@@ -149,22 +151,22 @@ export class SyncWatch {
     return this.#contents.of(node)?.rows ?? null;
   }
 
-  #changed(what: 'role' | 'facts' | 'same'): void {
+  #changed(change: 'role' | 'facts' | 'same'): void {
     if (this.#closed) return;
     this.#view = null;
     this.#checkWrites();
-    if (what === 'role') {
-      this.#adjustPace();
+    if (change === 'role') {
+      this.#adjustPollInterval();
       this.#compareSoon(0);
       // If one server has a new role, others may have one too.
       for (const source of this.sources) void source.ask();
     }
-    if (what === 'same' && !this.#hasProblem) this.options.onConfirm();
+    if (change === 'same' && !this.#hasProblem) this.options.onConfirm();
     else this.options.onChange();
   }
 
-  /** All servers are asked often while there is a problem. */
-  #adjustPace(): void {
+  /** Adapts the poll interval: all servers are polled frequently while there is a problem. */
+  #adjustPollInterval(): void {
     const quorum = quorumOf(this.view());
     const before = this.#leaderless.since;
     this.#leaderless.see(quorum.leaders.length > 0, this.options.now());
@@ -173,17 +175,20 @@ export class SyncWatch {
     const follows = (replica: Replica) => ['follows', 'behind', undefined].includes(followingOf(replica, view)?.state);
     const hasProblem = quorum.state === 'no-leader' || quorum.state === 'split' || !view.replicas.every(follows);
     if (hasProblem === this.#hasProblem) {
-      this.#setPace(this.#pace);
+      this.#setPollInterval(this.#pollIntervalMs);
       return;
     }
     this.#hasProblem = hasProblem;
-    this.#stopHurry();
-    this.#setPace(hasProblem ? pace.news : pace.calm);
-    if (hasProblem) this.#stopHurry = nodeTimers.after(hurryFor, () => this.#setPace(pace.stalled));
+    this.#cancelSlowdown();
+    this.#setPollInterval(hasProblem ? pollIntervalMs.newProblem : pollIntervalMs.healthy);
+    if (hasProblem)
+      this.#cancelSlowdown = nodeTimers.after(fastPollingDurationMs, () =>
+        this.#setPollInterval(pollIntervalMs.stalled),
+      );
   }
 
-  #setPace(ms: number): void {
-    this.#pace = ms;
+  #setPollInterval(ms: number): void {
+    this.#pollIntervalMs = ms;
     for (const source of this.sources) source.setPace(ms);
   }
 
@@ -197,41 +202,45 @@ export class SyncWatch {
   }
 
   /**
-   * Measures how far each backup is behind its source, or behind the only active copy if the source is a virtual
+   * Measures how far each backup is behind its source, or behind the only active server if the source is a virtual
    * address.
    */
   #compare(): void {
     const { replicas } = this.view();
     const { leader } = quorumOf(this.view());
     let changed = false;
-    let young = false;
+    let needsRecheck = false;
     for (const { node, sync } of replicas) {
-      const measure = this.#behind.get(node) ?? { over: new Behind(), rows: null, lagging: 0 };
-      this.#behind.set(node, measure);
+      const measure = this.#lagByNode.get(node) ?? { over: new Behind(), rows: null, lagging: 0 };
+      this.#lagByNode.set(node, measure);
       const from = sync === undefined ? null : (sync.node ?? leader);
       const [source, copy] = [from === null ? null : this.#rows(from), this.#rows(node)];
-      const found =
+      const lag =
         source === null || copy === null || sync === undefined
           ? { rows: null, lagging: 0, young: false }
           : measure.over.of(source, copy, sync.exclude, this.options.now());
-      changed ||= found.rows !== measure.rows || found.lagging !== measure.lagging;
-      young ||= found.young;
-      measure.rows = found.rows;
-      measure.lagging = found.lagging;
+      changed ||= lag.rows !== measure.rows || lag.lagging !== measure.lagging;
+      needsRecheck ||= lag.young;
+      measure.rows = lag.rows;
+      measure.lagging = lag.lagging;
     }
-    if (young) this.#compareSoon(comparePace);
+    if (needsRecheck) this.#compareSoon(compareDelayMs);
     if (changed) this.#changed('facts');
   }
 
-  /** Only active servers write on behalf of clients. A backup that cannot write calls itself active, too. */
+  /**
+   * Searches the logs of active servers for failed writes. Only they write on behalf of clients, and a backup that
+   * cannot write reports itself as active too.
+   */
   #checkWrites(): void {
     for (const { id, name, state } of this.#sources.nodes) {
       const { status, answers } = this.#sources.of(name) ?? {};
       if (state !== 'running' || answers !== true || status?.state !== 'active') continue;
       const { sockets, now } = this.options;
       const writes =
-        this.#writes.get(id) ?? new FailedWrites(sockets(id), name, this.database, now, () => this.#changed('role'));
-      this.#writes.set(id, writes);
+        this.#failedWrites.get(id) ??
+        new FailedWrites(sockets(id), name, this.database, now, () => this.#changed('role'));
+      this.#failedWrites.set(id, writes);
       writes.look();
     }
   }
@@ -240,7 +249,7 @@ export class SyncWatch {
     const { id, title, short, ports } = this.database;
     const { nodeAt, promotedBy } = this.options;
     const replicas = this.#sources.nodes.map((node) => {
-      const measure = this.#behind.get(node.name);
+      const measure = this.#lagByNode.get(node.name);
       const replica = syncReplica({
         node,
         source: this.#sources.of(node.name) ?? null,
@@ -248,7 +257,7 @@ export class SyncWatch {
         behind: measure?.rows ?? null,
         nodeAt,
       });
-      const failedWrite = this.#writes.get(node.id)?.reason ?? null;
+      const failedWrite = this.#failedWrites.get(node.id)?.reason ?? null;
       const impaired = syncImpairment(replica, {
         short,
         lagging: measure?.lagging ?? 0,

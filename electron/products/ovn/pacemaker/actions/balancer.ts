@@ -23,7 +23,10 @@ import { settled, controlNode } from './members.ts';
 
 const where = { setting: 'address', is: 'haproxy' } as const;
 
-/** Show why a load balancer must check for the active server, by replacing its check with a weaker one. */
+/**
+ * The actions that replace HAProxy's health check with a weaker one and restore it. They show why a load balancer must
+ * check for the active server.
+ */
 export const balancerActions: readonly RecipeAction[] = [
   {
     info: {
@@ -36,16 +39,16 @@ export const balancerActions: readonly RecipeAction[] = [
       where,
       loses: `Writes that reach a backup are refused until "${transactCheck}" runs.`,
     },
-    check: refuseVip,
-    plan: (asked) => [
-      configure(asked, 'Let HAProxy use every server that accepts connections', 'connect'),
+    check: assertHasBalancer,
+    plan: (actionRequest) => [
+      configure(actionRequest, 'Let HAProxy use every server that accepts connections', 'connect'),
       settled(
-        controlNode(asked),
+        controlNode(actionRequest),
         'Wait until HAProxy has checked every server',
-        (now) => unchecked(now, membersIn(asked)),
-        (now) => tellsChecks(now, membersIn(asked)),
+        (latestView) => describePendingChecks(latestView, listMembers(actionRequest)),
+        (latestView) => describeChecks(latestView, listMembers(actionRequest)),
       ),
-      commandsStep('writes', 'Write six times', [sixWrites(asked)], {
+      commandsStep('writes', 'Write six times', [sixWrites(actionRequest)], {
         note: 'Each write has its own connection. HAProxy uses the servers in turn.',
       }),
     ],
@@ -60,22 +63,22 @@ export const balancerActions: readonly RecipeAction[] = [
       parameters: [],
       where,
     },
-    check: refuseVip,
-    plan: (asked) => [
-      configure(asked, 'Let HAProxy send every server a delete that matches nothing', 'transact'),
+    check: assertHasBalancer,
+    plan: (actionRequest) => [
+      configure(actionRequest, 'Let HAProxy send every server a delete that matches nothing', 'transact'),
       settled(
-        controlNode(asked),
+        controlNode(actionRequest),
         'Wait until HAProxy only sends clients to the promoted server',
-        (now) => missingPromotion(now) ?? unanswered(now),
-        (now) => `${promotedIn(now).join()} is promoted, and UP`,
+        (latestView) => missingPromotion(latestView) ?? describeFailedCheck(latestView),
+        (latestView) => `${promotedIn(latestView).join()} is promoted, and UP`,
       ),
-      commandsStep('writes', 'Write six times', [sixWrites(asked)]),
+      commandsStep('writes', 'Write six times', [sixWrites(actionRequest)]),
     ],
   },
 ];
 
-/** @throws LabError 'input/invalid' for a lab without a load balancer */
-function refuseVip({ request }: Pick<ActionRequest, 'request'>): void {
+/** Checks that the lab has a load balancer. @throws LabError 'input/invalid' if it has a virtual IP address instead */
+function assertHasBalancer({ request }: Pick<ActionRequest, 'request'>): void {
   if (hasBalancer(request)) return;
   throw new LabError('input/invalid', `${request.name} has no load balancer, because IPaddr2 moves its address.`, {
     field: actionField,
@@ -83,67 +86,85 @@ function refuseVip({ request }: Pick<ActionRequest, 'request'>): void {
   });
 }
 
-const subnetsOf = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
+const getSubnets = ({ subnets }: ActionRequest): OvnSubnets => ({ mgmt: '', underlay: '', ...subnets });
 
-const membersIn = (lab: ActionRequest): readonly string[] =>
+const listMembers = (lab: ActionRequest): readonly string[] =>
   membersOf(lab.found)
     .nodes.map(({ node }) => node)
     .toSorted();
 
-function configure(asked: ActionRequest, title: string, check: ServerCheck): Step {
-  refuseWithoutBalancer(asked.request, asked.found);
-  return configureStep(title, membersIn(asked), subnetsOf(asked), settingsOf(asked.request), { check, reload: true });
+function configure(actionRequest: ActionRequest, title: string, check: ServerCheck): Step {
+  refuseWithoutBalancer(actionRequest.request, actionRequest.found);
+  return configureStep(
+    title,
+    listMembers(actionRequest),
+    getSubnets(actionRequest),
+    settingsOf(actionRequest.request),
+    { check, reload: true },
+  );
 }
 
 const northbound = backends[0]?.name;
-const backendIn = ({ entities }: LabView) =>
+const findBackend = ({ entities }: LabView) =>
   entities?.entities.find(({ kind, name }) => kind === 'backend' && name === northbound);
 
-const serversUp = (view: LabView): readonly string[] => (backendIn(view)?.on ?? []).map(({ node }) => node);
+const serversUp = (view: LabView): readonly string[] => (findBackend(view)?.on ?? []).map(({ node }) => node);
 
-const serverIn = (view: LabView, node: string) =>
-  backendIn(view)?.facts.find(({ id, parts }) => id === 'server' && parts?.['node'] === node);
+const findServerFact = (view: LabView, node: string) =>
+  findBackend(view)?.facts.find(({ id, parts }) => id === 'server' && parts?.['node'] === node);
 
-const factOf = (view: LabView, node: string): string => serverIn(view, node)?.value ?? 'not known';
+const describeServer = (view: LabView, node: string): string => findServerFact(view, node)?.value ?? 'not known';
 
-/** Result of the last check of a server, e.g. `L4CON`. Before the first check, its status in HAProxy. */
-const checkOf = (view: LabView, node: string): string => serverIn(view, node)?.parts?.['check'] ?? factOf(view, node);
+/**
+ * Returns the result of the last health check of a server, e.g. `L4CON`, or its status in HAProxy before the first
+ * check.
+ */
+const getLastCheck = (view: LabView, node: string): string =>
+  findServerFact(view, node)?.parts?.['check'] ?? describeServer(view, node);
 
-/** The servers that are UP according to checks that only connect, with the result of each check. */
-function tellsChecks(view: LabView, nodes: readonly string[]): string {
+/** Describes which servers are UP according to checks that only connect, with the result of each check. */
+function describeChecks(view: LabView, nodes: readonly string[]): string {
   const [up, promoted] = [serversUp(view), promotedIn(view)];
-  const checks = nodes.map((node) => `${node} ${checkOf(view, node)}`).join(', ');
+  const checks = nodes.map((node) => `${node} ${getLastCheck(view, node)}`).join(', ');
   if (up.length <= 1) return `${up.length === 0 ? 'none' : `only ${up.join()}`} is UP: ${checks}`;
   return `${listed(up)} are UP, and ${promoted.length === 0 ? 'none' : listed(promoted)} is promoted: ${checks}`;
 }
 
 /**
- * Null if the last check of every server only connected (`L4OK`, `L4CON`, `L4TOUT`), and no server is about to go down
- * (`UP 1/2`).
+ * Returns null if the last check of every server only connected (`L4OK`, `L4CON`, `L4TOUT`), and no server is about to
+ * go down (`UP 1/2`). Otherwise describes the remaining servers.
  */
-function unchecked(view: LabView, nodes: readonly string[]): string | null {
-  const other = nodes.filter(
-    (node) => !checkOf(view, node).startsWith('L4') || serverIn(view, node)?.parts?.['status']?.startsWith('UP 1/'),
+function describePendingChecks(view: LabView, nodes: readonly string[]): string | null {
+  const pendingNodes = nodes.filter(
+    (node) =>
+      !getLastCheck(view, node).startsWith('L4') || findServerFact(view, node)?.parts?.['status']?.startsWith('UP 1/'),
   );
-  return other.length === 0 ? null : other.map((node) => `${node}: ${factOf(view, node)}`).join('; ');
+  return pendingNodes.length === 0
+    ? null
+    : pendingNodes.map((node) => `${node}: ${describeServer(view, node)}`).join('; ');
 }
 
-/** Null if the promoted server passed its last check. Other members do not matter. */
-function unanswered(view: LabView): string | null {
+/** Returns null if the promoted server passed its last check, otherwise its state. Other members are ignored. */
+function describeFailedCheck(view: LabView): string | null {
   const [node = ''] = promotedIn(view);
-  return checkOf(view, node) === 'L7OK' ? null : `${node}: ${factOf(view, node)}`;
+  return getLastCheck(view, node) === 'L7OK' ? null : `${node}: ${describeServer(view, node)}`;
 }
 
 /**
- * Writes a value to the Northbound six times, then removes it on the active server. The address is passed as an
- * argument, not as part of the script.
+ * Builds the commands that write a value to the Northbound six times through the balancer, then remove it on the active
+ * server. The address is passed as an argument, not as part of the script.
  */
-function sixWrites(asked: ActionRequest): readonly NodeCommand[] {
-  const { nb } = remotes(masterIp(subnetsOf(asked), settingsOf(asked.request)), settingsOf(asked.request));
+function sixWrites(actionRequest: ActionRequest): readonly NodeCommand[] {
+  const { nb } = remotes(
+    masterIp(getSubnets(actionRequest), settingsOf(actionRequest.request)),
+    settingsOf(actionRequest.request),
+  );
   const loop =
     'for i in 1 2 3 4 5 6; do ovn-nbctl --db="$1" --timeout=5 set NB_Global . external_ids:check=$i && echo "$i written" || echo "$i refused"; done';
-  const by = controlNode(asked);
-  const active = asked.view === null ? by : (promotedIn(asked.view)[0] ?? by);
-  const own = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check'.split(' ');
-  return [on(by, 'sh', '-c', loop, 'sh', nb), on(active, 'ovn-nbctl', ...own)];
+  const executingNode = controlNode(actionRequest);
+  const active = actionRequest.view === null ? executingNode : (promotedIn(actionRequest.view)[0] ?? executingNode);
+  const cleanupArgs = '--db=unix:/var/run/ovn/ovnnb_db.sock --timeout=5 remove NB_Global . external_ids check'.split(
+    ' ',
+  );
+  return [on(executingNode, 'sh', '-c', loop, 'sh', nb), on(active, 'ovn-nbctl', ...cleanupArgs)];
 }

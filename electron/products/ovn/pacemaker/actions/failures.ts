@@ -7,7 +7,10 @@ import { settingsOf } from '../settings.ts';
 import { unmetResponse } from '../unresponsive.ts';
 import { memberOf, settled, controlNode } from './members.ts';
 
-/** Typical failures of such a cluster, on purpose. */
+/**
+ * The actions that provoke typical failures of a Pacemaker cluster on purpose: a killed database server, and a
+ * misplaced `notify` option, with its repair.
+ */
 export const failureActions: readonly RecipeAction[] = [
   nodeAction({
     info: {
@@ -29,29 +32,33 @@ export const failureActions: readonly RecipeAction[] = [
         },
       ],
     },
-    plan: (asked) => {
-      const node = memberOf(asked);
-      const by = controlNode(asked);
-      const database = asked.settings['database'] === 'sb' ? 'sb' : 'nb';
-      const { monitor } = settingsOf(asked.request);
-      const members = (asked.view?.members ?? []).filter(({ status }) => status === 'online').map(({ name }) => name);
-      const longest = Math.max(monitor.promoted, monitor.unpromoted);
+    plan: (actionRequest) => {
+      const node = memberOf(actionRequest);
+      const executingNode = controlNode(actionRequest);
+      const database = actionRequest.settings['database'] === 'sb' ? 'sb' : 'nb';
+      const { monitor } = settingsOf(actionRequest.request);
+      const members = (actionRequest.view?.members ?? [])
+        .filter(({ status }) => status === 'online')
+        .map(({ name }) => name);
+      const longestMonitorSeconds = Math.max(monitor.promoted, monitor.unpromoted);
       return [
         commandsStep('kill', `Kill the ${database.toUpperCase()} server of ${node}`, [
           [on(node, 'pkill', '-KILL', '-F', `/var/run/ovn/ovn${database}_db.pid`)],
         ]),
         {
           ...settled(
-            by,
-            `Wait until Pacemaker has noticed and repaired it (it checks at least every ${longest} s)`,
-            // Until its next check, Pacemaker sees no problem.
-            (now) =>
-              now.warnings.some((one) => one.code === 'resource/failed' && one.node === node)
-                ? missingHealth(now, members)
-                : (unmetResponse(now) ?? `Pacemaker lists no failure on ${node} yet`),
-            (now) => `${promotedIn(now).join()} is promoted; the failure is in the warnings until it is cleaned up`,
+            executingNode,
+            `Wait until Pacemaker has noticed and repaired it (it checks at least every ${longestMonitorSeconds} s)`,
+            // The step waits for the failure to be listed first, because Pacemaker sees no problem until its next
+            // monitor operation.
+            (latestView) =>
+              latestView.warnings.some((one) => one.code === 'resource/failed' && one.node === node)
+                ? missingHealth(latestView, members)
+                : (unmetResponse(latestView) ?? `Pacemaker lists no failure on ${node} yet`),
+            (latestView) =>
+              `${promotedIn(latestView).join()} is promoted; the failure is in the warnings until it is cleaned up`,
           ),
-          timeout: 90_000 + longest * 1000,
+          timeout: 90_000 + longestMonitorSeconds * 1000,
         },
       ];
     },
@@ -66,22 +73,25 @@ export const failureActions: readonly RecipeAction[] = [
       parameters: [],
       loses: 'Writes are refused while the databases restart.',
     },
-    plan: (asked) => {
-      const by = controlNode(asked);
+    plan: (actionRequest) => {
+      const executingNode = controlNode(actionRequest);
       return [
         commandsStep('notify', 'Move notify from the clone to the resource', [
-          [pcs(by, `resource meta ${clone} notify=`), pcs(by, `resource meta ${resource} notify=true`)],
+          [
+            pcs(executingNode, `resource meta ${clone} notify=`),
+            pcs(executingNode, `resource meta ${resource} notify=true`),
+          ],
         ]),
-        restart(by),
-        commandsStep('status', 'Show the status that an operator sees', [[on(by, 'crm_mon', '-1')]]),
+        restartDatabasesStep(executingNode),
+        commandsStep('status', 'Show the status that an operator sees', [[on(executingNode, 'crm_mon', '-1')]]),
         settled(
-          by,
+          executingNode,
           'Wait until the databases differ from what Pacemaker says',
-          (now) => {
-            const found = now.warnings.filter(({ code }) => code === 'resource/role-differs').length;
-            return found > 0 ? null : 'there is no difference yet';
+          (latestView) => {
+            const differenceCount = latestView.warnings.filter(({ code }) => code === 'resource/role-differs').length;
+            return differenceCount > 0 ? null : 'there is no difference yet';
           },
-          (now) => now.warnings.find(({ code }) => code === 'resource/role-differs')?.message ?? '',
+          (latestView) => latestView.warnings.find(({ code }) => code === 'resource/role-differs')?.message ?? '',
         ),
       ];
     },
@@ -96,30 +106,38 @@ export const failureActions: readonly RecipeAction[] = [
       parameters: [],
       loses: 'Writes are refused while the databases restart.',
     },
-    plan: (asked) => {
-      const by = controlNode(asked);
-      const members = (asked.view?.members ?? []).map(({ name }) => name);
+    plan: (actionRequest) => {
+      const executingNode = controlNode(actionRequest);
+      const members = (actionRequest.view?.members ?? []).map(({ name }) => name);
       if (members.length === 0) throw new LabError('source/silent', 'The members of the cluster are unknown.');
       return [
         commandsStep('notify', 'Move notify from the resource to the clone', [
-          [pcs(by, `resource meta ${resource} notify=`), pcs(by, `resource meta ${clone} notify=true`)],
+          [
+            pcs(executingNode, `resource meta ${resource} notify=`),
+            pcs(executingNode, `resource meta ${clone} notify=true`),
+          ],
         ]),
-        restart(by),
+        restartDatabasesStep(executingNode),
         settled(
-          by,
+          executingNode,
           'Wait until every backup replicates',
-          (now) => missingHealth(now, members),
-          (now) => `${promotedIn(now).join()} is promoted`,
+          (latestView) => missingHealth(latestView, members),
+          (latestView) => `${promotedIn(latestView).join()} is promoted`,
         ),
       ];
     },
   },
 ];
 
-const restart = (by: string) =>
+const restartDatabasesStep = (executingNode: string) =>
   commandsStep(
     'restart',
     'Restart the databases',
-    [[pcs(by, `resource disable ${resource} --wait=60`), pcs(by, `resource enable ${resource} --wait=60`)]],
+    [
+      [
+        pcs(executingNode, `resource disable ${resource} --wait=60`),
+        pcs(executingNode, `resource enable ${resource} --wait=60`),
+      ],
+    ],
     { timeout: 150_000 },
   );

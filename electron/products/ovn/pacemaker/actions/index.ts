@@ -5,7 +5,7 @@ import { failureActions } from './failures.ts';
 import { nodeActions } from './nodes.ts';
 import { resourceActions } from './resources.ts';
 
-/** What operators do with such a cluster, with the commands that they would type. In the order of the menus. */
+/** The actions of the Pacemaker recipe, in menu order. They run the commands that an administrator would type. */
 export const pacemakerActions: readonly RecipeAction[] = [
   ...resourceActions,
   ...nodeActions,

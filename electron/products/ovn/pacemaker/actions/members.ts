@@ -8,10 +8,16 @@ import { configuredOf } from '../deploy.ts';
 import { peerOf } from '../resize.ts';
 import { unmetResponse } from '../unresponsive.ts';
 
-/** Milliseconds. A failover takes 5 to 10 s, and stopping a resource up to 20 s (the timeout of its agent). */
-const settleTimeout = 90_000;
+/**
+ * How long an action may take to have its effect. A failover takes 5 to 10 s, and stopping a resource up to 20 s (the
+ * timeout of its agent).
+ */
+const settleTimeoutMs = 90_000;
 
-/** The node of an action. @throws LabError 'input/invalid' for the balancer, which is not a member */
+/**
+ * Returns the node that an action applies to.
+ * @throws LabError 'input/invalid' for the balancer, which is not a member
+ */
 export function memberOf({ node }: NodeActionRequest): string {
   if (node === balancer)
     throw new LabError('input/invalid', `${node} is not a member of the cluster. Pacemaker does not run on it.`, {
@@ -21,30 +27,37 @@ export function memberOf({ node }: NodeActionRequest): string {
 }
 
 /**
- * A node on which commands for the whole cluster can run.
+ * Chooses a node on which commands for the whole Pacemaker cluster can run.
  * @throws LabError 'node/not-running' if there is none, 'source/silent' if that is unknown
  */
-export function controlNode(lab: ActionRequest, but = ''): string {
-  return peerOf(lab, configuredOf(lab), but);
+export function controlNode(lab: ActionRequest, excludedNode = ''): string {
+  return peerOf(lab, configuredOf(lab), excludedNode);
 }
 
-/** Status of a node in Pacemaker, e.g. `online` or `standby`. Null if it is not a member, or if that is unknown. */
+/**
+ * Returns the status of a node in Pacemaker, e.g. `online` or `standby`. Returns null if it is not a member, or if that
+ * is unknown.
+ */
 export const statusOf = (view: LabView | null, node: string): string | null =>
   view?.members.find(({ name }) => name === node)?.status ?? null;
 
-/** Status of a node in words, for an action that waits, e.g. `node-2 is pending`. */
+/** Describes the status of a node for a waiting step, e.g. `node-2 is pending`. */
 export function nodeWords(view: LabView, node: string): string {
   const status = statusOf(view, node);
   return status === null ? (unmetResponse(view) ?? `${node} is not a member of the cluster`) : `${node} is ${status}`;
 }
 
-/** Waits until the action has had its effect. */
+/**
+ * The last step of an action, which waits until it has had its effect.
+ * @param unmet returns what is still missing, or null when the wait is over
+ * @param tells describes the outcome
+ */
 export function settled(
-  by: string,
+  executingNode: string,
   title: string,
   unmet: (view: LabView) => string | null,
   tells: (view: LabView) => string,
 ): StepOf<'wait'> {
-  const script = [on(by, 'crm_resource', '--wait', '--timeout=90')];
-  return { kind: 'wait', id: 'settled', title, timeout: settleTimeout, unmet, tells, script };
+  const script = [on(executingNode, 'crm_resource', '--wait', '--timeout=90')];
+  return { kind: 'wait', id: 'settled', title, timeout: settleTimeoutMs, unmet, tells, script };
 }

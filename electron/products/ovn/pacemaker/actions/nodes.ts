@@ -10,7 +10,8 @@ import { compareSteps } from '../keep-rows.ts';
 import { returnSteps } from '../takeover.ts';
 
 /**
- * Maintenance of a node. In standby it stays a member and votes. If its cluster is stopped, it leaves the membership.
+ * The actions for the maintenance of a Pacemaker node. A node in standby stays a member and votes. A node whose cluster
+ * is stopped leaves the membership.
  */
 export const nodeActions: readonly RecipeAction[] = [
   nodeAction({
@@ -21,30 +22,33 @@ export const nodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    plan: (asked) => {
-      const node = memberOf(asked);
-      const by = controlNode(asked);
-      const { view } = asked;
+    plan: (actionRequest) => {
+      const node = memberOf(actionRequest);
+      const executingNode = controlNode(actionRequest);
+      const { view } = actionRequest;
       if (statusOf(view, node)?.startsWith('standby') === true)
         throw new LabError('input/invalid', `${node} is already in standby.`, {
           field: 'node',
-          fix: `To end its standby: ${quoted(asked.request.name, actionRemedy('unstandby', node))}`,
+          fix: `To end its standby: ${quoted(actionRequest.request.name, actionRemedy('unstandby', node))}`,
         });
       const others = (view?.members ?? []).filter(({ name, status }) => name !== node && status === 'online');
       return [
-        ...compareSteps(view, { from: node }, consentTo('standby', asked)),
-        commandsStep('standby', `Put ${node} in standby`, [[pcs(by, 'node standby', node)]]),
+        ...compareSteps(view, { from: node }, consentTo('standby', actionRequest)),
+        commandsStep('standby', `Put ${node} in standby`, [[pcs(executingNode, 'node standby', node)]]),
         settled(
-          by,
+          executingNode,
           'Wait until it has no resources',
-          (now) => {
-            if (statusOf(now, node) !== 'standby') return nodeWords(now, node);
-            const left = (now.entities?.entities ?? []).filter((one) => one.on.some((place) => place.node === node));
-            if (left.length > 0) return `still on ${node}: ${left.map(({ name }) => name).join(', ')}`;
-            return others.length === 0 ? null : missingPromotion(now);
+          (latestView) => {
+            if (statusOf(latestView, node) !== 'standby') return nodeWords(latestView, node);
+            const remainingResources = (latestView.entities?.entities ?? []).filter((one) =>
+              one.on.some((place) => place.node === node),
+            );
+            if (remainingResources.length > 0)
+              return `still on ${node}: ${remainingResources.map(({ name }) => name).join(', ')}`;
+            return others.length === 0 ? null : missingPromotion(latestView);
           },
-          (now) =>
-            others.length === 0 ? 'there is no other node to promote' : `${promotedIn(now).join()} is promoted`,
+          (latestView) =>
+            others.length === 0 ? 'there is no other node to promote' : `${promotedIn(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -57,18 +61,20 @@ export const nodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked))?.startsWith('standby') !== true,
-    plan: (asked) => {
-      const node = memberOf(asked);
-      const by = controlNode(asked);
+    hasNothingToDo: (actionRequest) =>
+      statusOf(actionRequest.view, memberOf(actionRequest))?.startsWith('standby') !== true,
+    plan: (actionRequest) => {
+      const node = memberOf(actionRequest);
+      const executingNode = controlNode(actionRequest);
       return [
-        ...returnSteps(asked.view, [node], consentTo('unstandby', asked)),
-        commandsStep('unstandby', `End the standby of ${node}`, [[pcs(by, 'node unstandby', node)]]),
+        ...returnSteps(actionRequest.view, [node], consentTo('unstandby', actionRequest)),
+        commandsStep('unstandby', `End the standby of ${node}`, [[pcs(executingNode, 'node unstandby', node)]]),
         settled(
-          by,
+          executingNode,
           `Wait until ${node} is online and one node is promoted`,
-          (now) => (statusOf(now, node) === 'online' ? missingPromotion(now) : nodeWords(now, node)),
-          (now) => `${promotedIn(now).join()} is promoted`,
+          (latestView) =>
+            statusOf(latestView, node) === 'online' ? missingPromotion(latestView) : nodeWords(latestView, node),
+          (latestView) => `${promotedIn(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -81,18 +87,22 @@ export const nodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked))?.startsWith('OFFLINE') === true,
-    plan: (asked) => {
-      const node = memberOf(asked);
-      const by = controlNode(asked, node);
+    hasNothingToDo: (actionRequest) =>
+      statusOf(actionRequest.view, memberOf(actionRequest))?.startsWith('OFFLINE') === true,
+    plan: (actionRequest) => {
+      const node = memberOf(actionRequest);
+      const executingNode = controlNode(actionRequest, node);
       return [
-        ...compareSteps(asked.view, { from: node }, consentTo('stop-cluster', asked)),
-        commandsStep('stop', `Stop the cluster on ${node}`, [[pcs(by, 'cluster stop', node)]], { timeout: 120_000 }),
+        ...compareSteps(actionRequest.view, { from: node }, consentTo('stop-cluster', actionRequest)),
+        commandsStep('stop', `Stop the cluster on ${node}`, [[pcs(executingNode, 'cluster stop', node)]], {
+          timeout: 120_000,
+        }),
         settled(
-          by,
+          executingNode,
           `Wait until ${node} has left the membership`,
-          (now) => (statusOf(now, node)?.startsWith('OFFLINE') === true ? null : nodeWords(now, node)),
-          (now) => `${promotedIn(now).join() || 'No node'} is promoted`,
+          (latestView) =>
+            statusOf(latestView, node)?.startsWith('OFFLINE') === true ? null : nodeWords(latestView, node),
+          (latestView) => `${promotedIn(latestView).join() || 'No node'} is promoted`,
         ),
       ];
     },
@@ -106,18 +116,18 @@ export const nodeActions: readonly RecipeAction[] = [
       group: 'Nodes',
       parameters: [forceParameter],
     },
-    hasNothingToDo: (asked) => statusOf(asked.view, memberOf(asked)) === 'online',
-    plan: (asked) => {
+    hasNothingToDo: (actionRequest) => statusOf(actionRequest.view, memberOf(actionRequest)) === 'online',
+    plan: (actionRequest) => {
       // The command runs on the node itself, because the cluster may not run anywhere else.
-      const node = memberOf(asked);
+      const node = memberOf(actionRequest);
       return [
-        ...returnSteps(asked.view, [node], consentTo('start-cluster', asked)),
+        ...returnSteps(actionRequest.view, [node], consentTo('start-cluster', actionRequest)),
         commandsStep('start', `Start the cluster on ${node}`, [[pcs(node, 'cluster start')]]),
         settled(
           node,
           `Wait until ${node} is online`,
-          (now) => (statusOf(now, node) === 'online' ? null : nodeWords(now, node)),
-          (now) => `${promotedIn(now).join() || 'No node'} is promoted`,
+          (latestView) => (statusOf(latestView, node) === 'online' ? null : nodeWords(latestView, node)),
+          (latestView) => `${promotedIn(latestView).join() || 'No node'} is promoted`,
         ),
       ];
     },

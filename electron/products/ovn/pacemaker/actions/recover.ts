@@ -9,7 +9,8 @@ import { settingsOf } from '../settings.ts';
 import { portOf } from '../../workloads/demo-ports.ts';
 
 /**
- * Corosync is told to expect one vote (corosync-quorumtool(8)), and pcs takes the lost nodes out of its configuration.
+ * The action that recovers a Pacemaker lab from a lost quorum on one surviving node. Corosync is told to expect one
+ * vote (corosync-quorumtool(8)), and pcs removes the lost nodes from its configuration.
  */
 export const recover = recoverQuorum({
   byFiles: ['nb'],
@@ -22,7 +23,7 @@ export const recover = recoverQuorum({
     return [
       commandsStep('votes', 'Expect one vote', [[on(node, 'corosync-quorumtool', '-e', '1')]], {
         timeout: 60_000,
-        // Corosync still counts the lost nodes until its token has timed out.
+        // The command is retried, because Corosync still counts the lost nodes until its token has timed out.
         busy: (output) => output.includes('CS_ERR_INVALID_PARAM'),
       }),
       commandsStep(

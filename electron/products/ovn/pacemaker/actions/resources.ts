@@ -10,7 +10,7 @@ import { memberOf, settled, statusOf, controlNode } from './members.ts';
 import { compareSteps } from '../keep-rows.ts';
 import { returnSteps } from '../takeover.ts';
 
-/** Where resources run, why, and how an operator moves them. */
+/** The actions that move Pacemaker's resources, clear their constraints and failures, and explain their placement. */
 export const resourceActions: readonly RecipeAction[] = [
   nodeAction({
     info: {
@@ -30,10 +30,10 @@ export const resourceActions: readonly RecipeAction[] = [
       ],
     },
     needs: 'corosync',
-    plan: (asked) => {
-      const node = memberOf(asked);
-      const by = controlNode(asked);
-      const { view } = asked;
+    plan: (actionRequest) => {
+      const node = memberOf(actionRequest);
+      const executingNode = controlNode(actionRequest);
+      const { view } = actionRequest;
       const status = statusOf(view, node);
       if (status !== 'online')
         throw new LabError(
@@ -51,24 +51,24 @@ export const resourceActions: readonly RecipeAction[] = [
             .filter((name) => name !== node)
             .join(' or ')}.`,
         });
-      const verb = asked.settings['keep'] === true ? 'move-with-constraint' : 'move';
+      const verb = actionRequest.settings['keep'] === true ? 'move-with-constraint' : 'move';
       return [
-        ...compareSteps(view, { to: node }, consentTo('move', asked, verb === 'move' ? {} : { keep: true })),
+        ...compareSteps(view, { to: node }, consentTo('move', actionRequest, verb === 'move' ? {} : { keep: true })),
         commandsStep(
           'move',
           `Move the promoted role to ${node}`,
-          [[pcs(by, `resource ${verb} ${clone}`, node, '--promoted', '--wait=60')]],
+          [[pcs(executingNode, `resource ${verb} ${clone}`, node, '--promoted', '--wait=60')]],
           { timeout: 90_000 },
         ),
         {
           node,
           ...settled(
-            by,
+            executingNode,
             `Wait until ${node} is promoted and has the address`,
-            (now) =>
-              promotedIn(now).includes(node)
-                ? missingPromotion(now)
-                : (unmetResponse(now) ?? `promoted on ${promotedIn(now).join() || 'no node'}`),
+            (latestView) =>
+              promotedIn(latestView).includes(node)
+                ? missingPromotion(latestView)
+                : (unmetResponse(latestView) ?? `promoted on ${promotedIn(latestView).join() || 'no node'}`),
             () => `${node} is promoted`,
           ),
         },
@@ -84,11 +84,11 @@ export const resourceActions: readonly RecipeAction[] = [
       on: 'lab',
       parameters: [],
     },
-    plan: (asked) => {
-      const by = controlNode(asked);
+    plan: (actionRequest) => {
+      const executingNode = controlNode(actionRequest);
       return [
-        commandsStep('clear', 'Clear the constraints of moves', [[pcs(by, `resource clear ${clone}`)]]),
-        commandsStep('list', 'List the constraints', [[pcs(by, 'constraint')]]),
+        commandsStep('clear', 'Clear the constraints of moves', [[pcs(executingNode, `resource clear ${clone}`)]]),
+        commandsStep('list', 'List the constraints', [[pcs(executingNode, 'constraint')]]),
       ];
     },
   },
@@ -101,24 +101,26 @@ export const resourceActions: readonly RecipeAction[] = [
       on: 'lab',
       parameters: [forceParameter],
     },
-    plan: (asked) => {
-      const by = controlNode(asked);
-      const online = (asked.view?.members ?? []).filter(({ status }) => status === 'online').map(({ name }) => name);
+    plan: (actionRequest) => {
+      const executingNode = controlNode(actionRequest);
+      const online = (actionRequest.view?.members ?? [])
+        .filter(({ status }) => status === 'online')
+        .map(({ name }) => name);
       return [
-        ...returnSteps(asked.view, online, consentTo('cleanup', asked)),
-        commandsStep('cleanup', 'Clean up all resources', [[pcs(by, 'resource cleanup')]]),
+        ...returnSteps(actionRequest.view, online, consentTo('cleanup', actionRequest)),
+        commandsStep('cleanup', 'Clean up all resources', [[pcs(executingNode, 'resource cleanup')]]),
         settled(
-          by,
+          executingNode,
           'Wait until there are no failures and one node is promoted',
-          (now) => {
-            const silent = unmetResponse(now);
-            if (silent !== null) return silent;
-            const failed = now.warnings.filter(({ code }) => code === 'resource/failed').length;
+          (latestView) => {
+            const missingResponse = unmetResponse(latestView);
+            if (missingResponse !== null) return missingResponse;
+            const failed = latestView.warnings.filter(({ code }) => code === 'resource/failed').length;
             return failed > 0
               ? `${failed} ${failed === 1 ? 'failure is' : 'failures are'} still listed`
-              : missingPromotion(now);
+              : missingPromotion(latestView);
           },
-          (now) => `${promotedIn(now).join()} is promoted`,
+          (latestView) => `${promotedIn(latestView).join()} is promoted`,
         ),
       ];
     },
@@ -132,16 +134,17 @@ export const resourceActions: readonly RecipeAction[] = [
       on: 'lab',
       parameters: [],
     },
-    plan: (asked) => {
-      const by = controlNode(asked);
+    plan: (actionRequest) => {
+      const executingNode = controlNode(actionRequest);
       return [
-        commandsStep('scores', 'Show the scores', [[on(by, 'crm_simulate', '-sL')]]),
+        commandsStep('scores', 'Show the scores', [[on(executingNode, 'crm_simulate', '-sL')]]),
         {
           ...settled(
-            by,
+            executingNode,
             'Explain the result',
-            (now) => (whyIn(now.entities?.entities ?? []) === '' ? 'the scores are not known yet' : null),
-            (now) => whyIn(now.entities?.entities ?? []),
+            (latestView) =>
+              describePlacement(latestView.entities?.entities ?? []) === '' ? 'the scores are not known yet' : null,
+            (latestView) => describePlacement(latestView.entities?.entities ?? []),
           ),
           timeout: 20_000,
         },
@@ -150,7 +153,7 @@ export const resourceActions: readonly RecipeAction[] = [
   },
 ];
 
-function whyIn(entities: readonly EntityView[]): string {
+function describePlacement(entities: readonly EntityView[]): string {
   return [resource, virtualIp]
     .flatMap((name) => {
       const why = entities.find((one) => one.name === name)?.facts.find(({ id }) => id === 'placement')?.value;

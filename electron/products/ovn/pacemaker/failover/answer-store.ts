@@ -5,8 +5,11 @@ import type { NodeSockets } from '../../../../engines/nodes/node-sockets.ts';
 import { readFile } from '../../../../engines/nodes/read-file.ts';
 import type { Answer } from './ask.ts';
 
-/** In the node's memory. Each `quorate inspect` is a new process, which would otherwise repeat all simulations. */
-const path = '/run/quorate-simulations.json';
+/**
+ * The file in a node's memory that caches the results of failover simulations. Each `quorate inspect` is a new process,
+ * which would otherwise repeat all of them.
+ */
+const cachePath = '/run/quorate-simulations.json';
 
 const schema = v.pipe(
   v.string(),
@@ -17,25 +20,31 @@ const schema = v.pipe(
   }),
 );
 
-/** Answers by the labels of their questions. */
+/** The results of commands, by the labels of their queries. */
 export type Answers = Readonly<Record<string, Answer>>;
 
-/** The answers that a node has for this state of the cluster. Empty if it has none, or they cannot be read. */
-export async function keptAnswers(sockets: NodeSockets, state: string, timeout: number): Promise<Answers> {
+/**
+ * Reads the results that a node has cached for this state of the cluster. Returns none if it has none, or they cannot
+ * be read.
+ */
+export async function keptAnswers(sockets: NodeSockets, state: string, timeoutMs: number): Promise<Answers> {
   try {
-    const kept = v.safeParse(schema, (await readFile(sockets, `file:${path}`, timeout))?.toString());
-    return kept.success && kept.output.state === state ? kept.output.answers : {};
+    const cached = v.safeParse(schema, (await readFile(sockets, `file:${cachePath}`, timeoutMs))?.toString());
+    return cached.success && cached.output.state === state ? cached.output.answers : {};
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     return {};
   }
 }
 
-/** Replaces the answers in a node. If that fails, e.g. because `/run` is full, the next reader asks again. */
-export async function keepAnswers(engine: NodeAccess, id: string, state: string, answers: Answers): Promise<void> {
+/**
+ * Replaces the cached results in a node. A failure, e.g. because `/run` is full, is ignored: the next reader runs the
+ * queries again.
+ */
+export async function keepAnswers(engine: NodeAccess, id: string, state: string, results: Answers): Promise<void> {
   try {
-    const stdin = JSON.stringify({ state, answers });
-    await engine.exec(id, ['dd', `of=${path}`, 'bs=64k', 'status=none'], { stdin, timeout: 10_000 });
+    const stdin = JSON.stringify({ state, answers: results });
+    await engine.exec(id, ['dd', `of=${cachePath}`, 'bs=64k', 'status=none'], { stdin, timeout: 10_000 });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
   }

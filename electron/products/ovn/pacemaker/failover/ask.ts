@@ -1,12 +1,15 @@
 import { LabError } from '../../../../../shared/errors.ts';
 
-/** A command that only reads, for a node of the cluster. */
+/** A read-only command to run on a node of a Pacemaker cluster, e.g. a simulation. */
 export interface Question {
-  /** Names the question. As long as the cluster does not change, the same label has the same answer. */
+  /**
+   * The key under which the result is cached. As long as the cluster does not change, the same label has the same
+   * result.
+   */
   readonly label: string;
   readonly words: readonly string[];
   readonly stdin?: string;
-  /** Missing if any node can answer. */
+  /** The node on which it must run. Omitted if any node will do. */
   readonly node?: string;
 }
 
@@ -16,13 +19,19 @@ export interface Answer {
   readonly stderr: string;
 }
 
-/** @throws LabError if the command cannot be run, or does not end in time */
-export type Ask = (question: Question) => Promise<Answer>;
+/** Runs a query on a node. @throws LabError if the command cannot be run, or times out */
+export type Ask = (query: Question) => Promise<Answer>;
 
-/** The answer to a question that has to succeed. @throws LabError 'source/unreadable' with the last line of the tool */
-export async function answerTo(ask: Ask, question: Question): Promise<Answer> {
-  const answer = await ask(question);
-  if (answer.exitCode === 0) return answer;
-  const last = answer.stderr.trim().split('\n').at(-1) ?? '';
-  throw new LabError('source/unreadable', last === '' ? `${question.words[0]}: exit code ${answer.exitCode}` : last);
+/**
+ * Runs a query that has to succeed, and returns its result.
+ * @throws LabError 'source/unreadable' with the last line of the tool's error output
+ */
+export async function answerTo(runQuery: Ask, query: Question): Promise<Answer> {
+  const result = await runQuery(query);
+  if (result.exitCode === 0) return result;
+  const lastErrorLine = result.stderr.trim().split('\n').at(-1) ?? '';
+  throw new LabError(
+    'source/unreadable',
+    lastErrorLine === '' ? `${query.words[0]}: exit code ${result.exitCode}` : lastErrorLine,
+  );
 }

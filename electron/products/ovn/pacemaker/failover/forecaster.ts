@@ -7,40 +7,49 @@ import type { Answer, Ask } from './ask.ts';
 import { forecastOf, type Forecast } from './forecast.ts';
 import { keepAnswers, keptAnswers } from './answer-store.ts';
 
-/** Milliseconds. A simulation costs a node 0.1 s of processor time, and a healthy lab of three needs four. */
+/**
+ * The timing of failover simulations. A simulation costs a node 0.1 s of processor time, and a healthy lab of three
+ * needs four.
+ */
 export const forecastTimes = {
-  /** For which the cluster has to stay the same. A failover is a series of changes, and must not be slowed down. */
+  /**
+   * How long the cluster must stay unchanged before it is simulated. A failover is a series of changes, and must not be
+   * slowed down.
+   */
   quiet: 1000,
-  /** After the first of many changes, it is simulated anyway. */
+  /** The longest delay after the first of many changes. Then the cluster is simulated anyway. */
   latest: 10_000,
-  /** Until a simulation that failed is tried again. */
+  /** The delay before a failed simulation is retried. */
   retry: 5000,
-  /** Between two forecasts if a rule has dates. */
+  /** The interval between two forecasts if a rule has dates. */
   dated: 60_000,
-  /** Time limit for one tool. */
+  /** The timeout of one command. */
   tool: 30_000,
 } as const;
 
-/** The state of a cluster as one node reports it. */
+/** The state of a Pacemaker cluster as one node reports it. */
 export interface ClusterState {
   readonly node: string;
   readonly mon: CrmMon;
 }
 
 /**
- * Keeps a forecast for the present state of a cluster. It only simulates when the configuration or the state has
- * changed.
+ * Maintains a forecast of what Pacemaker would do after node failures, for the current state of a cluster. It only
+ * simulates when the configuration or the state has changed.
  */
 export class Forecaster implements Part {
-  /** It can be for a state that has just ended. Null before the first one, and if the last attempt failed. */
+  /**
+   * The latest forecast, which may be for a state that has just ended. Null before the first one, and if the last
+   * attempt failed.
+   */
   forecast: Forecast | null = null;
-  /** Why the last attempt failed. */
+  /** Why the last attempt failed, or null if it succeeded. */
   failure: Quote | null = null;
-  #wanted: ClusterState | null = null;
+  #currentState: ClusterState | null = null;
   /** The digest of the state that the last attempt was for. */
-  #done: string | null = null;
+  #simulatedDigest: string | null = null;
   #changedAt: number | null = null;
-  #isUnderWay = false;
+  #isSimulating = false;
   #stopTimer: () => void = () => {};
   readonly #closing = new AbortController();
 
@@ -50,17 +59,20 @@ export class Forecaster implements Part {
   ) {}
 
   get settled(): boolean {
-    return this.#wanted === null || this.#done !== null;
+    return this.#currentState === null || this.#simulatedDigest !== null;
   }
 
   get waiting(): boolean {
-    return this.#wanted !== null && this.#wanted.mon.digest !== this.#done;
+    return this.#currentState !== null && this.#currentState.mon.digest !== this.#simulatedDigest;
   }
 
-  /** @param state null if it is not known, or if the resource does not exist */
+  /**
+   * Sets the state to forecast, and schedules a simulation if it has changed.
+   * @param state null if it is not known, or if the resource does not exist
+   */
   see(state: ClusterState | null): void {
-    const before = this.#wanted;
-    this.#wanted = state;
+    const before = this.#currentState;
+    this.#currentState = state;
     if (state?.mon.digest !== before?.mon.digest) this.#schedule();
   }
 
@@ -71,11 +83,11 @@ export class Forecaster implements Part {
 
   #schedule(): void {
     this.#stopTimer();
-    if (this.#isUnderWay || this.#wanted === null) return;
+    if (this.#isSimulating || this.#currentState === null) return;
     const now = this.lab.now();
     this.#changedAt ??= now;
-    const left = this.#changedAt + forecastTimes.latest - now;
-    this.#after(this.#done === null ? 0 : Math.max(0, Math.min(forecastTimes.quiet, left)));
+    const remainingMs = this.#changedAt + forecastTimes.latest - now;
+    this.#after(this.#simulatedDigest === null ? 0 : Math.max(0, Math.min(forecastTimes.quiet, remainingMs)));
   }
 
   #after(ms: number): void {
@@ -83,54 +95,61 @@ export class Forecaster implements Part {
   }
 
   async #attempt(): Promise<void> {
-    const state = this.#wanted;
+    const state = this.#currentState;
     if (state === null) return;
-    this.#isUnderWay = true;
+    this.#isSimulating = true;
     this.#changedAt = null;
     try {
       [this.forecast, this.failure] = [await this.#simulate(state), null];
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      // If the cluster has changed meanwhile, the node may be gone. The next attempt shows it.
-      if (this.#wanted?.mon.digest === state.mon.digest && this.lab.nodes.stateOf(state.node) === 'running')
+      // The failure is only recorded if the state is unchanged. Otherwise the node may be gone, which the next attempt
+      // will show.
+      if (this.#currentState?.mon.digest === state.mon.digest && this.lab.nodes.stateOf(state.node) === 'running')
         [this.forecast, this.failure] = [null, { node: state.node, text: error.message }];
       return this.#ended(state, forecastTimes.retry);
     }
     this.#ended(state, this.forecast.dependsOnTime ? forecastTimes.dated : null);
   }
 
-  /** @param again milliseconds until the same state is simulated again */
-  #ended({ mon }: ClusterState, again: number | null): void {
-    this.#isUnderWay = false;
-    this.#done = mon.digest;
+  /**
+   * Records that an attempt has finished, and schedules the next.
+   * @param repeatAfterMs the delay until the same state is simulated again, or null for never
+   */
+  #ended({ mon }: ClusterState, repeatAfterMs: number | null): void {
+    this.#isSimulating = false;
+    this.#simulatedDigest = mon.digest;
     if (this.waiting) this.#schedule();
-    else if (again !== null) this.#after(again);
+    else if (repeatAfterMs !== null) this.#after(repeatAfterMs);
     if (!this.#closing.signal.aborted) this.lab.changed();
   }
 
   async #simulate({ node, mon }: ClusterState): Promise<Forecast> {
     const { engine, nodes, sockets } = this.lab;
-    const idOf = (name: string) => nodes.named(name)?.id ?? name;
-    const timeout = forecastTimes.tool * sockets(idOf(node)).timeoutFactor;
-    const kept = await keptAnswers(sockets(idOf(node)), mon.digest, timeout);
-    const answers = new Map(Object.entries(kept).map(([label, answer]) => [label, Promise.resolve(answer)]));
+    const getNodeId = (name: string) => nodes.named(name)?.id ?? name;
+    const timeoutMs = forecastTimes.tool * sockets(getNodeId(node)).timeoutFactor;
+    const cachedResults = await keptAnswers(sockets(getNodeId(node)), mon.digest, timeoutMs);
+    const results = new Map(Object.entries(cachedResults).map(([label, result]) => [label, Promise.resolve(result)]));
     const run: Ask = async ({ words, stdin, node: on = node }): Promise<Answer> => {
-      const options = { timeout, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
-      const { timedOut, ...answer } = await engine.exec(idOf(on), words, options);
-      if (timedOut) throw new LabError('source/silent', `${words[0]} did not end within ${timeout / 1000} s`);
-      return answer;
+      const options = { timeout: timeoutMs, signal: this.#closing.signal, ...(stdin === undefined ? {} : { stdin }) };
+      const { timedOut, ...result } = await engine.exec(getNodeId(on), words, options);
+      if (timedOut) throw new LabError('source/silent', `${words[0]} did not end within ${timeoutMs / 1000} s`);
+      return result;
     };
-    const ask: Ask = (question) => {
-      const answer = answers.get(question.label) ?? run(question);
-      answers.set(question.label, answer);
-      return answer;
+    const runCachedQuery: Ask = (query) => {
+      const result = results.get(query.label) ?? run(query);
+      results.set(query.label, result);
+      return result;
     };
-    const forecast = await forecastOf({ ask, node, mon, resource: this.resource });
-    if (!forecast.dependsOnTime && answers.size > Object.keys(kept).length) {
-      const all = await Promise.all([...answers].map(async ([label, answer]) => [label, await answer] as const));
-      // With a change in between, they are not answers about that state.
-      if (this.#wanted?.mon.digest === mon.digest)
-        await keepAnswers(engine, idOf(node), mon.digest, Object.fromEntries(all));
+    const forecast = await forecastOf({ ask: runCachedQuery, node, mon, resource: this.resource });
+    if (!forecast.dependsOnTime && results.size > Object.keys(cachedResults).length) {
+      const resolvedResults = await Promise.all(
+        [...results].map(async ([label, result]) => [label, await result] as const),
+      );
+      // The results are only cached if the cluster has not changed meanwhile, because otherwise they may belong to
+      // another state.
+      if (this.#currentState?.mon.digest === mon.digest)
+        await keepAnswers(engine, getNodeId(node), mon.digest, Object.fromEntries(resolvedResults));
     }
     return forecast;
   }

@@ -5,22 +5,25 @@ import { quorumOf } from '../../../../../shared/verdict/quorum.ts';
 import type { Forecast, Obstacle } from './forecast.ts';
 import { adviceAgainst, cannotTakeOver, sentenceOf } from './obstacle-words.ts';
 
-/** What is known about the next failover. */
+/** What is known about Pacemaker's next failover. */
 export interface Outlook {
   readonly forecast: Forecast | null;
   /** Why there is no forecast. Null if there is one, or the first one is still being made. */
   readonly failure: Quote | null;
 }
 
-/** Adds to a database what Pacemaker would do with it. A forecast from before the last failover says nothing. */
+/**
+ * Adds to a database's view what Pacemaker would do after node failures, and which backups could not take over. A
+ * forecast from before the last failover is ignored.
+ */
 export function withPredictions(database: DatabaseView, { forecast, failure }: Outlook): DatabaseView {
   const { leader } = quorumOf(database);
   if (leader === null) return database;
-  const { predictions: others = [] } = database;
+  const { predictions: existingPredictions = [] } = database;
   if (failure !== null)
     return {
       ...database,
-      predictions: [{ without: [leader], fails: 'It is not known what Pacemaker would do' }, ...others],
+      predictions: [{ without: [leader], fails: 'It is not known what Pacemaker would do' }, ...existingPredictions],
     };
   if (forecast?.active !== leader) return database;
   const predictions = forecast.losses.map(({ without, active, obstacle }): Prediction => {
@@ -35,12 +38,17 @@ export function withPredictions(database: DatabaseView, { forecast, failure }: O
     if (!isOwnProblem(forecast, obstacle)) return { ...replica, passedOver: message };
     return { ...replica, impaired: { cause: 'blocked', message, ...adviceAgainst(obstacle) } };
   });
-  return { ...database, predictions: [...predictions, ...others], replicas };
+  return { ...database, predictions: [...predictions, ...existingPredictions], replicas };
 }
 
-/** Whether what holds a backup back is worth a warning about that node. One that stops every failover is said once. */
+/**
+ * Whether the obstacle of a backup deserves a warning about that node. An obstacle that blocks every failover is
+ * reported only once, for the cluster.
+ */
 export function isOwnProblem({ losses, active }: Forecast, { repairs }: Obstacle): boolean {
   if (repairs?.length === 0) return false;
-  const stopsAll = losses.some(({ without, obstacle }) => without.join() === active && obstacle !== undefined);
-  return !stopsAll || repairs?.some(({ local }) => local === true) === true;
+  const blocksEveryFailover = losses.some(
+    ({ without, obstacle }) => without.join() === active && obstacle !== undefined,
+  );
+  return !blocksEveryFailover || repairs?.some(({ local }) => local === true) === true;
 }

@@ -5,61 +5,65 @@ import { clone } from '../commands.ts';
 import { readConstraint } from '../observe/cib.ts';
 import { attribute, child, children, descendants, isTrueValue } from '../observe/xml.ts';
 
-/** Something in which a CIB differs from that of a new lab, and the command that takes it back. */
+/** One difference between a cluster's configuration (CIB) and that of a new lab, with the command that reverts it. */
 export interface Repair {
-  /** Of the attribute, e.g. `standby`, `maintenance-mode`. `constraint` and `failure` for those. */
+  /** The name of the attribute, e.g. `standby` or `maintenance-mode`, or else `constraint` or `failure`. */
   readonly name: string;
   /** The difference, without a full stop, e.g. `node-3 is in standby`. */
   readonly cause: string;
-  /** If that is about one node: its name, and the rest of the sentence, e.g. `is in standby`. */
+  /** Set if the cause is about one node: its name, and the rest of the sentence, e.g. `is in standby`. */
   readonly about?: { readonly node: string; readonly says: string };
   readonly command: string;
-  /** An action that does the same. */
+  /** An action that does the same as the command. */
   readonly remedy?: Remedy;
-  /** It can hold back single nodes. The others are about the whole cluster. */
+  /** Set if the difference can block individual nodes. Otherwise it affects the whole cluster. */
   readonly local?: true;
 }
 
-const causeOn = (node: string, says: string) => ({ cause: `${node} ${says}`, about: { node, says } });
+const buildNodeCause = (node: string, says: string) => ({ cause: `${node} ${says}`, about: { node, says } });
 
 export interface CibRepair extends Repair {
-  /** Does to the CIB that it was found in what the command would do. */
+  /** Changes the CIB document in which the difference was found, as the command would. */
   apply(): void;
 }
 
-/** What Pacemaker, OVN's agent or the recipe set themselves, and the policy, which has a warning of its own. */
-const usual = [
+/**
+ * The names that are not treated as differences: those that Pacemaker, OVN's agent or the recipe set themselves, and
+ * `no-quorum-policy`, which has a warning of its own.
+ */
+const ignoredNames = [
   ...['have-watchdog', 'dc-version', 'cluster-infrastructure', 'cluster-name', 'last-lrm-refresh', 'dc-deadtime'],
   ...['OVN_REPL_INFO', 'no-quorum-policy', 'stonith-enabled', 'notify', 'promotable'],
 ];
 
 /**
- * Everything that somebody has added to a whole `<cib>` (xml/pacemaker-3.9.rng). This does not know what stands in the
- * way of a failover: a simulation with each repair shows that. The commands are those of pcs 0.11.
+ * Lists everything that has been added to a whole `<cib>` (xml/pacemaker-3.9.rng) since the deploy, each with its
+ * repair. It does not know which of them blocks a failover: a simulation with each repair shows that. The commands are
+ * those of pcs 0.11.
  * @param addresses the resources that have to run beside the promoted server
  */
 export function repairsIn(cib: Element, addresses: readonly string[]): readonly CibRepair[] {
   const configuration = child(cib, 'configuration');
-  const found = [
-    ...fencing(configuration),
-    ...properties(configuration),
-    ...resourceOptions(configuration),
-    ...nodeAttributes(configuration),
-    ...health(cib),
-    ...constraints(configuration, addresses),
-    ...failures(cib),
+  const repairs = [
+    ...findFencingRepairs(configuration),
+    ...findPropertyRepairs(configuration),
+    ...findResourceOptionRepairs(configuration),
+    ...findNodeAttributeRepairs(configuration),
+    ...findHealthRepairs(cib),
+    ...findConstraintRepairs(configuration, addresses),
+    ...findFailureRepairs(cib),
   ];
-  // One command can take back several things, e.g. all bans of a resource.
-  return found
-    .filter((one) => found.find(({ command }) => command === one.command) === one)
+  // Merge the repairs that share a command, because one command can revert several things, e.g. all bans of a resource.
+  return repairs
+    .filter((one) => repairs.find(({ command }) => command === one.command) === one)
     .map((first) => {
-      const same = found.filter(({ command }) => command === first.command);
+      const same = repairs.filter(({ command }) => command === first.command);
       const cause = [...new Set(same.map((one) => one.cause))].join(', ');
       return { ...first, cause, apply: () => same.forEach((one) => one.apply()) };
     });
 }
 
-/** Adds an element with these attributes as the last child. */
+/** Appends an XML element with these attributes as the last child of `parent`. */
 export function append(parent: Element, name: string, attributes: Readonly<Record<string, string>>): Element {
   const element = parent.ownerDocument?.createElement(name);
   if (element === undefined) throw new Error(`<${parent.tagName}> is in no document`);
@@ -70,19 +74,19 @@ export function append(parent: Element, name: string, attributes: Readonly<Recor
 
 const remove = (element: Element) => () => void element.parentNode?.removeChild(element);
 
-/** The name-value pairs below the elements with this name. */
-const pairsIn = (parent: Element | null, set: string) =>
+/** Lists the name-value pairs in the children of `parent` that have the tag `set`. */
+const listPairs = (parent: Element | null, set: string) =>
   children(parent, set)
     .flatMap((one) => children(one, 'nvpair'))
     .map((element) => ({ element, name: attribute(element, 'name'), value: attribute(element, 'value') }));
 
-const unusual = ({ name }: { readonly name: string }) => !usual.includes(name);
+const isUserSetting = ({ name }: { readonly name: string }) => !ignoredNames.includes(name);
 
-/** It is on unless it is turned off. */
-function fencing(configuration: Element | null): readonly CibRepair[] {
+/** Returns the repair that turns fencing off. Fencing is on unless it is explicitly turned off. */
+function findFencingRepairs(configuration: Element | null): readonly CibRepair[] {
   const options = child(configuration, 'crm_config');
   const name = 'stonith-enabled';
-  const pair = pairsIn(options, 'cluster_property_set').find((one) => one.name === name);
+  const pair = listPairs(options, 'cluster_property_set').find((one) => one.name === name);
   const set = child(options, 'cluster_property_set');
   if (set === null || (pair !== undefined && !isTrueValue(pair.value))) return [];
   const apply = () => (pair?.element ?? append(set, 'nvpair', { id: name, name })).setAttribute('value', 'false');
@@ -90,9 +94,9 @@ function fencing(configuration: Element | null): readonly CibRepair[] {
   return [{ name, cause, command: 'pcs property set stonith-enabled=false', apply }];
 }
 
-function properties(configuration: Element | null): readonly CibRepair[] {
-  return pairsIn(child(configuration, 'crm_config'), 'cluster_property_set')
-    .filter(unusual)
+function findPropertyRepairs(configuration: Element | null): readonly CibRepair[] {
+  return listPairs(child(configuration, 'crm_config'), 'cluster_property_set')
+    .filter(isUserSetting)
     .filter(({ name, value }) => name !== 'maintenance-mode' || isTrueValue(value))
     .map(({ element, name, value }) => ({
       name,
@@ -102,49 +106,51 @@ function properties(configuration: Element | null): readonly CibRepair[] {
     }));
 }
 
-function resourceOptions(configuration: Element | null): readonly CibRepair[] {
+function findResourceOptionRepairs(configuration: Element | null): readonly CibRepair[] {
   const resources = ['clone', 'group', 'primitive'].flatMap((kind) =>
     descendants(child(configuration, 'resources'), kind),
   );
-  const own = resources.flatMap((resource) =>
-    pairsIn(resource, 'meta_attributes')
-      .filter(unusual)
+  const resourceRepairs = resources.flatMap((resource) =>
+    listPairs(resource, 'meta_attributes')
+      .filter(isUserSetting)
       .map(({ element, name, value }) => {
         const id = attribute(resource, 'id');
         // These two verbs change the clone and its resource together.
         const inner = resource.tagName === 'clone' ? attribute(child(resource, 'primitive'), 'id') || id : id;
-        const words =
+        const args =
           name === 'target-role'
             ? ['enable', inner]
             : name === 'is-managed'
               ? ['manage', inner]
               : ['meta', id, `${name}=`];
-        const command = shellLine(['pcs', 'resource', ...words]);
+        const command = shellLine(['pcs', 'resource', ...args]);
         return { name, cause: `${id} has ${name}=${value}`, command, apply: remove(element) };
       }),
   );
-  const defaults = pairsIn(child(configuration, 'rsc_defaults'), 'meta_attributes').map(({ element, name, value }) => ({
-    name,
-    cause: `the resource defaults have ${name}=${value}`,
-    command: shellLine([
-      ...['pcs', 'resource', 'defaults', 'set', 'update'],
-      ...[attribute(element.parentNode as Element, 'id'), 'meta', `${name}=`],
-    ]),
-    apply: remove(element),
-  }));
-  return [...own, ...defaults];
+  const defaults = listPairs(child(configuration, 'rsc_defaults'), 'meta_attributes').map(
+    ({ element, name, value }) => ({
+      name,
+      cause: `the resource defaults have ${name}=${value}`,
+      command: shellLine([
+        ...['pcs', 'resource', 'defaults', 'set', 'update'],
+        ...[attribute(element.parentNode as Element, 'id'), 'meta', `${name}=`],
+      ]),
+      apply: remove(element),
+    }),
+  );
+  return [...resourceRepairs, ...defaults];
 }
 
-function nodeAttributes(configuration: Element | null): readonly CibRepair[] {
+function findNodeAttributeRepairs(configuration: Element | null): readonly CibRepair[] {
   return children(child(configuration, 'nodes'), 'node').flatMap((one) => {
     const node = attribute(one, 'uname');
-    return pairsIn(one, 'instance_attributes').flatMap(({ element, name, value }): readonly CibRepair[] => {
+    return listPairs(one, 'instance_attributes').flatMap(({ element, name, value }): readonly CibRepair[] => {
       const isMode = name === 'standby' || name === 'maintenance';
       if (isMode && !isTrueValue(value)) return [];
       return [
         {
           name,
-          ...causeOn(node, isMode ? `is in ${name}` : `has the attribute ${name}=${value}`),
+          ...buildNodeCause(node, isMode ? `is in ${name}` : `has the attribute ${name}=${value}`),
           command: shellLine(['pcs', 'node', ...(isMode ? [`un${name}`, node] : ['attribute', node, `${name}=`])]),
           ...(name === 'standby' ? { remedy: actionRemedy('unstandby', node) } : {}),
           local: true,
@@ -155,21 +161,21 @@ function nodeAttributes(configuration: Element | null): readonly CibRepair[] {
   });
 }
 
-/** The state of each node, with its attributes that last until it leaves the cluster. */
-const statesIn = (cib: Element) =>
+/** Lists the state of each node, with its transient attributes, which last until it leaves the cluster. */
+const listNodeStates = (cib: Element) =>
   children(child(cib, 'status'), 'node_state').map((state) => ({
     state,
     node: attribute(state, 'uname'),
-    pairs: pairsIn(child(state, 'transient_attributes'), 'instance_attributes'),
+    pairs: listPairs(child(state, 'transient_attributes'), 'instance_attributes'),
   }));
 
-function health(cib: Element): readonly CibRepair[] {
-  return statesIn(cib).flatMap(({ node, pairs }) =>
+function findHealthRepairs(cib: Element): readonly CibRepair[] {
+  return listNodeStates(cib).flatMap(({ node, pairs }) =>
     pairs
       .filter(({ name }) => name.startsWith('#health') || name === 'standby')
       .map(({ element, name, value }) => ({
         name,
-        ...causeOn(node, `has the attribute ${name}=${value}`),
+        ...buildNodeCause(node, `has the attribute ${name}=${value}`),
         command: shellLine(['attrd_updater', '--node', node, '--name', name, '--delete']),
         local: true,
         apply: remove(element),
@@ -177,19 +183,27 @@ function health(cib: Element): readonly CibRepair[] {
   );
 }
 
-function constraints(configuration: Element | null, addresses: readonly string[]): readonly CibRepair[] {
+function findConstraintRepairs(configuration: Element | null, addresses: readonly string[]): readonly CibRepair[] {
   const parent = child(configuration, 'constraints');
   if (parent === null) return [];
-  const all = ['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'].flatMap((kind) => children(parent, kind));
+  const constraintElements = ['rsc_location', 'rsc_colocation', 'rsc_order', 'rsc_ticket'].flatMap((kind) =>
+    children(parent, kind),
+  );
   const has = (element: Element, values: Readonly<Record<string, string>>) =>
     Object.entries(values).every(([name, value]) => attribute(element, name) === value);
-  const together = (rsc: string) => ({ rsc, 'with-rsc': clone, 'with-rsc-role': 'Promoted', score: 'INFINITY' });
-  const isOwn = (element: Element) =>
+  const colocationAttributes = (rsc: string) => ({
+    rsc,
+    'with-rsc': clone,
+    'with-rsc-role': 'Promoted',
+    score: 'INFINITY',
+  });
+  const isRecipeConstraint = (element: Element) =>
     addresses.some(
-      (then) => has(element, together(then)) || has(element, { first: clone, 'first-action': 'promote', then }),
+      (then) =>
+        has(element, colocationAttributes(then)) || has(element, { first: clone, 'first-action': 'promote', then }),
     );
-  const added = all
-    .filter((element) => !isOwn(element))
+  const added = constraintElements
+    .filter((element) => !isRecipeConstraint(element))
     .map((element): CibRepair => {
       const { id, text, resources, leftByMove } = readConstraint(element);
       return {
@@ -201,27 +215,32 @@ function constraints(configuration: Element | null, addresses: readonly string[]
       };
     });
   const missing = addresses
-    .filter((address) => !all.some((element) => has(element, together(address))))
+    .filter((address) => !constraintElements.some((element) => has(element, colocationAttributes(address))))
     .map((address) => ({
       name: 'constraint',
       cause: `no constraint keeps ${address} with the promoted server`,
       command: `pcs constraint colocation add ${address} with Promoted ${clone} score=INFINITY --force`,
-      apply: () => void append(parent, 'rsc_colocation', { id: `${address}-with-promoted`, ...together(address) }),
+      apply: () =>
+        void append(parent, 'rsc_colocation', { id: `${address}-with-promoted`, ...colocationAttributes(address) }),
     }));
   return [...added, ...missing];
 }
 
 /**
- * Removes the constraints that moves and bans of a resource have left. The action only clears those of the databases.
+ * Returns the command that removes the constraints left by moves and bans of a resource. The action `clear` is only
+ * offered for the databases, since it clears no others.
  */
 export const clearing = (resource: string): Pick<Repair, 'command' | 'remedy'> => ({
   command: `pcs resource clear ${resource}`,
   ...(resource === clone ? { remedy: actionRemedy('clear') } : {}),
 });
 
-/** A cleanup removes the fail counts and the history of a resource, so that Pacemaker looks at it anew. */
-function failures(cib: Element): readonly CibRepair[] {
-  return statesIn(cib).flatMap(({ state, node, pairs }) =>
+/**
+ * Returns a cleanup for each fail count. A cleanup removes the fail counts and the history of a resource, so that
+ * Pacemaker probes it again.
+ */
+function findFailureRepairs(cib: Element): readonly CibRepair[] {
+  return listNodeStates(cib).flatMap(({ state, node, pairs }) =>
     pairs.flatMap(({ element, name, value }): readonly CibRepair[] => {
       const resource = /^fail-count-([^#]+)/.exec(name)?.[1];
       if (resource === undefined) return [];

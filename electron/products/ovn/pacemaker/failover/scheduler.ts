@@ -8,11 +8,11 @@ import { unfenced, type Unfenced } from './fencing.ts';
 import { append, repairsIn, type Repair } from './repairs.ts';
 import { readSimulation, simulateWords, type Placement } from './simulation.ts';
 
-/** The state after Pacemaker has done what it can. */
+/** The simulated state of the cluster after Pacemaker has done what it can. */
 export type Outcome = {
   /** The nodes on which a server runs. */
   readonly serving: readonly string[];
-  /** Its errors and warnings, the most important one first. */
+  /** Pacemaker's errors and warnings, the most important one first. */
   readonly quotes: readonly Quote[];
 } & (
   | {
@@ -20,19 +20,19 @@ export type Outcome = {
       readonly works: true;
       /** The promoted node. */
       readonly active: string;
-      /** Another node has the same score, and could be promoted instead. */
+      /** Whether another node has the same score, and could be promoted instead. */
       readonly isTie: boolean;
     }
   | {
       readonly works: false;
-      /** What Pacemaker would do, to follow "Pacemaker would", e.g. `promote no server`. */
+      /** What Pacemaker would do, as a phrase that follows "Pacemaker would", e.g. `promote no server`. */
       readonly would: string;
     }
 );
 
 export interface SchedulerOptions {
   readonly ask: Ask;
-  /** The node that `ask` uses if a question names none. */
+  /** The node on which queries run if they name none. */
   readonly node: string;
   /** The resource that manages the databases. */
   readonly resource: string;
@@ -42,12 +42,15 @@ export interface SchedulerOptions {
   readonly cib: string;
 }
 
-/** What OVN's agent sets as the promotion score of a backup when it has started. */
+/** The promotion score that OVN's agent gives a backup when it has started. */
 const backupScore = '5';
 
-/** Asks Pacemaker's scheduler about one state of a cluster. All methods throw LabError if it does not answer. */
+/**
+ * Runs Pacemaker's scheduler (`crm_simulate`) on one state of a cluster, to find out what it would do after failures.
+ * The simulating methods throw LabError if its tools fail.
+ */
 export class Scheduler {
-  /** What could be taken back in this state. */
+  /** The settings and failures that could be reverted in this state. */
   readonly repairs: readonly Repair[];
   readonly #addresses: readonly string[];
 
@@ -56,13 +59,14 @@ export class Scheduler {
     this.repairs = repairsIn(this.#parse(), this.#addresses);
   }
 
-  /** What would happen if these nodes failed now. */
+  /** Simulates the failure of these nodes. */
   without(nodes: readonly string[]): Promise<Outcome> {
     return this.#simulate(`without ${nodes.join(' ')}`, this.options.cib, nodes);
   }
 
   /**
-   * The same after some of the {@link repairs}, and after the servers that can start then have reported their scores.
+   * Simulates the failure of these nodes after some of the {@link repairs}, and after the servers that can then start
+   * have reported their scores.
    */
   repaired(nodes: readonly string[], repairs: readonly Repair[]): Promise<Outcome> {
     const commands = repairs.map(({ command }) => command);
@@ -73,44 +77,50 @@ export class Scheduler {
     return this.#simulate(label, new XMLSerializer().serializeToString(cib), nodes);
   }
 
-  /** Whether clients can write with the resources in these places. */
+  /**
+   * Judges whether clients can write with this placement of resources. Returns the promoted node if they can, otherwise
+   * what is wrong.
+   */
   judge(places: readonly Placement[]): { readonly active: string } | { readonly would: string } {
-    const nodesOf = (resource: string, role: string) =>
+    const listNodes = (resource: string, role: string) =>
       places.filter((one) => one.resource === resource && one.role === role).map(({ node }) => node);
-    const promoted = nodesOf(this.options.resource, 'Promoted').toSorted();
+    const promoted = listNodes(this.options.resource, 'Promoted').toSorted();
     const [active] = promoted;
     if (active === undefined) return { would: 'promote no server' };
     if (promoted.length > 1) return { would: `have ${listed(promoted)} promoted at the same time` };
     const [address] = this.#addresses;
-    const holders = this.#addresses.flatMap((one) => nodesOf(one, 'Started'));
+    const holders = this.#addresses.flatMap((one) => listNodes(one, 'Started'));
     if (address === undefined || holders.includes(active)) return { active };
     return { would: `promote ${active}, but run ${address} on ${listed(holders) || 'no node'}` };
   }
 
   async #simulate(label: string, stdin: string, without: readonly string[]): Promise<Outcome> {
     const { ask, node, resource } = this.options;
-    const answer = await answerTo(ask, { label, words: simulateWords(without), stdin });
-    const { before, after, fences, favourites, complaints } = readSimulation(answer, without);
-    const stuck = await this.#unfenced(fences, without);
-    // What runs already goes on while Pacemaker waits for the fencing.
-    const places = stuck === null ? after : before;
+    const result = await answerTo(ask, { label, words: simulateWords(without), stdin });
+    const { before, after, fences, favourites, complaints } = readSimulation(result, without);
+    const fencingFailure = await this.#findFencingFailure(fences, without);
+    // While Pacemaker waits for a fencing that cannot succeed, the resources stay where they are.
+    const places = fencingFailure === null ? after : before;
     const judged = this.judge(places);
-    const seen = {
+    const commonFields = {
       serving: places.filter((one) => one.resource === resource).map((one) => one.node),
-      quotes: [...(stuck?.quote === undefined ? [] : [stuck.quote]), ...complaints.map((text) => ({ node, text }))],
+      quotes: [
+        ...(fencingFailure?.quote === undefined ? [] : [fencingFailure.quote]),
+        ...complaints.map((text) => ({ node, text })),
+      ],
     };
     if ('would' in judged)
       return {
-        ...seen,
+        ...commonFields,
         works: false,
-        would: stuck === null ? judged.would : `wait for the fencing of ${stuck.target}`,
+        would: fencingFailure === null ? judged.would : `wait for the fencing of ${fencingFailure.target}`,
       };
     const { active } = judged;
-    const stays = before.some((one) => one.node === active && one.role === 'Promoted');
-    return { ...seen, works: true, active, isTie: !stays && favourites.some((one) => one !== active) };
+    const wasPromoted = before.some((one) => one.node === active && one.role === 'Promoted');
+    return { ...commonFields, works: true, active, isTie: !wasPromoted && favourites.some((one) => one !== active) };
   }
 
-  async #unfenced(targets: readonly string[], without: readonly string[]): Promise<Unfenced | null> {
+  async #findFencingFailure(targets: readonly string[], without: readonly string[]): Promise<Unfenced | null> {
     const { ask, online } = this.options;
     const remaining = online.filter((node) => !without.includes(node) && !targets.includes(node));
     for (const target of targets) {
@@ -124,7 +134,10 @@ export class Scheduler {
     return readXml(this.options.cib, 'cib');
   }
 
-  /** A simulation runs no agent, so a server that it starts gets no score, and would not be promoted. */
+  /**
+   * Gives a backup's promotion score to each node that has none. A simulation runs no agent, so a server that it starts
+   * would get no score, and would not be promoted.
+   */
   #addScores(cib: Element): void {
     const name = `master-${this.options.resource}`;
     for (const state of children(child(cib, 'status'), 'node_state')) {

@@ -7,32 +7,37 @@ import type { Answer } from './ask.ts';
 export interface Placement {
   readonly resource: string;
   readonly node: string;
-  /** As printed, e.g. `Promoted`, `Started`. */
+  /** The role as printed, e.g. `Promoted` or `Started`. */
   readonly role: string;
 }
 
-/** What Pacemaker's scheduler would do, if every action succeeds. */
+/** The parsed output of `crm_simulate`: what Pacemaker's scheduler would do, if every action succeeds. */
 export interface Simulation {
-  /** Before its actions, without the nodes that fail. */
+  /** The placement before the scheduler's actions, without the nodes that fail. */
   readonly before: readonly Placement[];
   readonly after: readonly Placement[];
   /** The nodes that it would fence first. */
   readonly fences: readonly string[];
   /** The nodes with the highest promotion score. Which of several is promoted depends on the order of the instances. */
   readonly favourites: readonly string[];
-  /** Its errors and warnings, errors first, each once and without the name of the function. */
+  /**
+   * The scheduler's errors and warnings, errors first, each once and without the name of the function that logged it.
+   */
   readonly complaints: readonly string[];
 }
 
-/** Simulates the failure of nodes in the CIB on stdin. It contacts no daemon. The quorum stays as it is in the CIB. */
+/**
+ * Returns the arguments of a command that simulates the failure of these nodes in the CIB on stdin. It contacts no
+ * daemon. The quorum stays as it is in the CIB.
+ */
 export const simulateWords = (without: readonly string[]): readonly string[] => [
   ...['crm_simulate', '--xml-pipe', '--simulate', '--show-scores', '-VV', '--output-as=xml'],
   ...without.map((node) => `--node-fail=${node}`),
 ];
 
 /**
- * The output of {@link simulateWords} in Pacemaker 2.1 (xml/api/crm_simulate-2.25.rng). Lines on stderr look like
- * `(schedule_fencing_and_shutdowns) 	warning: Node node-2 is unclean but cannot be fenced`.
+ * Parses the output of {@link buildCrmSimulateArgv} in Pacemaker 2.1 (xml/api/crm_simulate-2.25.rng). Lines on stderr
+ * look like `(schedule_fencing_and_shutdowns) warning: Node node-2 is unclean but cannot be fenced`.
  * @throws LabError 'source/unreadable'
  */
 export function readSimulation({ stdout, stderr }: Answer, without: readonly string[]): Simulation {
@@ -44,21 +49,27 @@ export function readSimulation({ stdout, stderr }: Answer, without: readonly str
   const lines = (level: string) =>
     [...stderr.matchAll(new RegExp(`^\\(\\w+\\)\\s+${level}: ([^|\\n]+)`, 'gm'))].map(([, text = '']) => text.trim());
   return {
-    before: placesIn(child(root, 'cluster_status'), without),
-    after: placesIn(child(root, 'revised_cluster_status'), without),
+    before: listPlacements(child(root, 'cluster_status'), without),
+    after: listPlacements(child(root, 'revised_cluster_status'), without),
     fences: descendants(root, 'fencing_action')
       .filter((one) => attribute(one, 'op') !== 'on')
       .map((one) => attribute(one, 'target')),
     favourites: scores.filter(({ score }) => score === highest).map(({ node }) => node),
-    complaints: [...new Set([...lines('error'), ...lines('warning')])].filter((text) => !routine.test(text)),
+    complaints: [...new Set([...lines('error'), ...lines('warning')])].filter(
+      (text) => !routineMessagePattern.test(text),
+    ),
   };
 }
 
-/** What the scheduler says about every failed node, also if the failover works. */
-const routine = /^Blind faith|is unclean(?::|$)|is unrunnable|will be fenced|^Scheduling node|^Unexpected result/;
+/** Matches what the scheduler logs about every failed node, even if the failover works. */
+const routineMessagePattern =
+  /^Blind faith|is unclean(?::|$)|is unrunnable|will be fenced|^Scheduling node|^Unexpected result/;
 
-/** A resource that is not managed is still listed on a node that has failed. */
-function placesIn(status: Element | null, without: readonly string[]): readonly Placement[] {
+/**
+ * Lists the resources on online nodes. Failed nodes are filtered out, because an unmanaged resource is still listed on
+ * them.
+ */
+function listPlacements(status: Element | null, without: readonly string[]): readonly Placement[] {
   const online = children(child(status, 'nodes'), 'node')
     .filter((node) => isTrue(node, 'online'))
     .map((node) => attribute(node, 'name'));

@@ -5,8 +5,11 @@ import type { Obstacle } from './forecast.ts';
 import { adviceAgainst, cannotTakeOver, causesOf, sentenceOf } from './obstacle-words.ts';
 import { isOwnProblem, type Outlook } from './predictions.ts';
 
-/** Milliseconds for which a problem without a known cause must last. It can be a step of a change. */
-const unexplained = 5000;
+/**
+ * How long a problem without a known cause must persist before it is reported. It may be an intermediate state of a
+ * change.
+ */
+const unknownCauseDebounceMs = 5000;
 
 /** A warning with the `pcs` commands that its advice contains. */
 export interface WarningWithCommands {
@@ -15,16 +18,16 @@ export interface WarningWithCommands {
 }
 
 /**
- * What Pacemaker does not do, or would not do.
- * @param database id of the database that the warnings about nodes belong to
- * @param others warnings that are shown anyway. What one of them advises is not repeated
+ * Returns the warnings about failovers that Pacemaker does not perform, or would not perform if a node failed.
+ * @param database the id of the database that the warnings about nodes belong to
+ * @param others warnings that are shown anyway. A repair that one of them advises is not repeated
  */
 export function failoverWarnings(
   { forecast, failure }: Outlook,
   { database, others }: { readonly database: string; readonly others: readonly WarningWithCommands[] },
   lasts: Lasts,
 ): readonly Warning[] {
-  if (failure !== null && lasts('no forecast', unexplained)) {
+  if (failure !== null && lasts('no forecast', unknownCauseDebounceMs)) {
     const message = 'Pacemaker could not simulate a failover, so it is not known whether one would work.';
     return [{ code: 'failover/unknown', message, ...unknownCause(), quote: failure, node: failure.node }];
   }
@@ -36,7 +39,7 @@ export function failoverWarnings(
   ): readonly WarningWithCommands[] => {
     const commands = obstacle.repairs?.map(({ command }) => command);
     const isAdvised = commands?.every((command) => shown.some((other) => other.commands.includes(command)));
-    if (isAdvised ?? !lasts(warning.message, unexplained)) return [];
+    if (isAdvised ?? !lasts(warning.message, unknownCauseDebounceMs)) return [];
     return [{ warning: { ...warning, ...adviceAgainst(obstacle) }, commands: commands ?? [] }];
   };
   const { stuck, passedOver, losses } = forecast;
@@ -45,7 +48,7 @@ export function failoverWarnings(
     const message = `Unless something is changed, Pacemaker will ${stuck.would}${why}.`;
     return warn({ code: 'failover/stuck', message }, stuck, others).map(({ warning }) => warning);
   }
-  const nodes = passedOver
+  const nodeWarnings = passedOver
     .filter(({ obstacle }) => isOwnProblem(forecast, obstacle))
     .flatMap(({ node, obstacle }) =>
       warn(
@@ -57,7 +60,7 @@ export function failoverWarnings(
   const failovers = losses.flatMap(({ without: [node, second], obstacle }) => {
     if (node === undefined || second !== undefined || obstacle === undefined) return [];
     const message = `If ${node} fails, ${sentenceOf(obstacle)}.`;
-    return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodes]);
+    return warn({ code: 'failover/blocked', message, node }, obstacle, [...others, ...nodeWarnings]);
   });
-  return [...failovers, ...nodes].map(({ warning }) => warning);
+  return [...failovers, ...nodeWarnings].map(({ warning }) => warning);
 }

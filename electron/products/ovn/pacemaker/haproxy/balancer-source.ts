@@ -5,15 +5,15 @@ import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { readShowStat, type BackendStat, type ServerStat } from './show-stat.ts';
 
-/** Milliseconds between two requests, the same while a backend has no server, and the time limit of a response. */
-const intervals = { usual: 1000, withoutServer: 250, timeout: 2000 };
+/** The interval between two polls, the shorter interval while a backend has no server, and the timeout of a poll. */
+const timingMs = { usual: 1000, withoutServer: 250, timeout: 2000 };
 
-/** Where HAProxy's configuration has its `stats socket`. */
+/** The path of the `stats socket` in HAProxy's configuration. */
 export const statsSocket = '/var/lib/haproxy/stats.sock';
 
 /**
- * A server, and since when it is UP or DOWN. HAProxy reports its age in whole seconds, so the time would be slightly
- * different in each response.
+ * A server, with the time since which it has been UP or DOWN. That time is stabilised: HAProxy reports an age in whole
+ * seconds, which would give a slightly different time in each response.
  */
 export interface WatchedServer extends ServerStat {
   readonly since: Millis | null;
@@ -24,8 +24,8 @@ export interface WatchedBackend extends BackendStat {
 }
 
 /**
- * The state of the servers behind a load balancer, as HAProxy sees it. HAProxy has to be asked again and again. A
- * response costs it less than a millisecond.
+ * Polls HAProxy for the state of the servers behind it. HAProxy pushes nothing, but a response costs it less than a
+ * millisecond.
  */
 export class BalancerSource extends PolledSource {
   #backends: readonly WatchedBackend[] = [];
@@ -36,17 +36,17 @@ export class BalancerSource extends PolledSource {
     void this.poll();
   }
 
-  /** From the last response. */
+  /** The backends in the last response. */
   get backends(): readonly WatchedBackend[] {
     return this.#backends;
   }
 
-  /** The node responds, but HAProxy does not run on it. */
+  /** Whether the node responds, but HAProxy does not run on it. */
   get absent(): boolean {
     return this.#absent;
   }
 
-  /** HAProxy has not responded for a while, but may only be slow. */
+  /** Whether HAProxy has not responded for a while, but may only be slow. */
   get late(): boolean {
     return !this.#absent && this.mayBeSlow;
   }
@@ -59,8 +59,8 @@ export class BalancerSource extends PolledSource {
     const { sockets, node, now } = this.options;
     const onAbsent = () => (this.#absent = true);
     try {
-      const question = { node, socket: statsSocket, line: 'show stat', timeout: intervals.timeout, onAbsent };
-      this.#backends = withSince(readShowStat(await askSocket(sockets, question)), this.#backends, now());
+      const request = { node, socket: statsSocket, line: 'show stat', timeout: timingMs.timeout, onAbsent };
+      this.#backends = withSince(readShowStat(await askSocket(sockets, request)), this.#backends, now());
       this.#absent = false;
       this.heard();
     } catch (error) {
@@ -75,11 +75,14 @@ export class BalancerSource extends PolledSource {
 
   protected pause(): number {
     const served = this.#backends.every(({ servers }) => servers.some(({ up }) => up));
-    return this.answers && served ? intervals.usual : intervals.withoutServer;
+    return this.answers && served ? timingMs.usual : timingMs.withoutServer;
   }
 }
 
-/** Keeps the known times: differences of up to two seconds come from rounding and slow responses. */
+/**
+ * Adds to each server the time of its last change. An earlier value is kept if it differs by less than two seconds,
+ * which comes from rounding and slow responses.
+ */
 function withSince(
   backends: readonly BackendStat[],
   before: readonly WatchedBackend[],
@@ -90,8 +93,11 @@ function withSince(
     servers: backend.servers.map((server) => {
       const since = server.lastChange === null ? null : now - server.lastChange * 1000;
       const earlier = before.find(({ name }) => name === backend.name)?.servers;
-      const known = earlier?.find(({ name }) => name === server.name)?.since ?? null;
-      return { ...server, since: since !== null && known !== null && Math.abs(since - known) < 2000 ? known : since };
+      const earlierSince = earlier?.find(({ name }) => name === server.name)?.since ?? null;
+      return {
+        ...server,
+        since: since !== null && earlierSince !== null && Math.abs(since - earlierSince) < 2000 ? earlierSince : since,
+      };
     }),
   }));
 }

@@ -4,45 +4,50 @@ import type { WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 
 /**
- * The balancer's backends as entities of the lab. A backend is on each node that gets its traffic, which are all
- * servers that are UP. While the balancer does not respond, it is on no node.
+ * Converts HAProxy's backends into entities of the lab, for display. A backend is shown on each node that gets its
+ * traffic, i.e. on all servers that are UP. While the balancer does not respond, it is on no node.
  */
 export function backendEntities(facts: BalancerFacts, backends: readonly Backend[]): readonly EntityView[] {
   const condition = balancerProblemOf(facts);
-  const isNow = facts.answers && !facts.cut;
+  const isCurrent = facts.answers && !facts.cut;
   return backends.flatMap(({ name, short }): readonly EntityView[] => {
     const stat = facts.stats.find((one) => one.name === name);
-    if (stat === undefined && isNow) return [];
+    if (stat === undefined && isCurrent) return [];
     const servers = stat?.servers ?? [];
     return [
       {
         kind: 'backend',
         name,
-        state: isNow ? (stat?.status ?? null) : 'unknown',
+        state: isCurrent ? (stat?.status ?? null) : 'unknown',
         pending: false,
-        on: isNow ? servers.filter(({ up }) => up).map((server) => ({ node: server.name, state: server.status })) : [],
+        on: isCurrent
+          ? servers.filter(({ up }) => up).map((server) => ({ node: server.name, state: server.status }))
+          : [],
         facts: [
           { id: 'database', label: 'Database', value: short },
           ...(condition === null ? [] : [{ label: 'Why', value: `${facts.node} ${condition}` }]),
-          ...(isNow ? servers : []).map(serverFact),
+          ...(isCurrent ? servers : []).map(serverFact),
         ],
       },
     ];
   });
 }
 
-/** E.g. `UP since 12:03:04, L7OK, 5 sessions`, `DOWN since 12:03:04, L7TOUT`. */
+/**
+ * Describes the state of a server in HAProxy, e.g. `UP since 12:03:04, L7OK, 5 sessions` or
+ * `DOWN since 12:03:04, L7TOUT`.
+ */
 export function serverWords({ status, check, since, sessions }: WatchedServer): string {
   const parts = [
-    `${status}${since === null ? '' : ` since ${clock(since)}`}`,
+    `${status}${since === null ? '' : ` since ${formatTimeOfDay(since)}`}`,
     ...(check === null ? [] : [check]),
     ...(sessions === null || sessions === 0 ? [] : [`${sessions} ${sessions === 1 ? 'session' : 'sessions'}`]),
   ];
   return parts.join(', ');
 }
 
-/** A time of day, e.g. `12:03:04`. */
-const clock = (at: Millis): string => new Date(at).toTimeString().slice(0, 8);
+/** Formats a time of day, e.g. `12:03:04`. */
+const formatTimeOfDay = (at: Millis): string => new Date(at).toTimeString().slice(0, 8);
 
 function serverFact(server: WatchedServer): Fact {
   const { name, status, check } = server;

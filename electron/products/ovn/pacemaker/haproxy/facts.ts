@@ -2,35 +2,38 @@ import type { NodeState } from '../../../../../shared/model/node.ts';
 import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { WatchedBackend } from './balancer-source.ts';
 
-/** A backend of the balancer's configuration, and the database behind it. */
+/** A backend of HAProxy's configuration, and the database behind it. */
 export interface Backend {
-  /** As in haproxy.cfg, e.g. `nb`. */
+  /** The name in haproxy.cfg, e.g. `nb`. */
   readonly name: string;
-  /** Id of the database, e.g. `nb`. */
+  /** The id of the database, e.g. `nb`. */
   readonly database: string;
-  /** E.g. `OVN NB`. */
+  /** The short name of the database, e.g. `OVN NB`. */
   readonly short: string;
 }
 
-/** Everything that is known about the balancer. */
+/** Everything that is known about the node that runs HAProxy in front of OVN's databases. */
 export interface BalancerFacts {
   readonly node: string;
-  /** As the engine reports it; null if there is no such container. */
+  /** The node's state as the engine reports it, or null if there is no such container. */
   readonly state: NodeState | null;
-  /** The engine has disconnected it from the network of the clients. */
+  /** Whether the engine has disconnected it from the network of the clients. */
   readonly cut: boolean;
-  /** HAProxy responds. */
+  /** Whether HAProxy responds. */
   readonly answers: boolean;
-  /** There is no first response yet, or a response is late. */
+  /** Whether the first response is outstanding, or a response is late. */
   readonly asking: boolean;
-  /** The node responds, but HAProxy does not run on it. */
+  /** Whether the node responds, but HAProxy does not run on it. */
   readonly absent: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** From the last response, also while there are no new ones. */
+  /** The backends in the last response, even while there are no new ones. */
   readonly stats: readonly WatchedBackend[];
 }
 
-/** Why clients cannot be served, e.g. `is paused`. Null if they can, and before the first response. */
+/**
+ * Describes why the balancer cannot serve clients, as a phrase that follows its name, e.g. `is paused`. Returns null if
+ * it can, or if that is not known yet.
+ */
 export function balancerProblemOf({ state, cut, answers, asking, absent }: BalancerFacts): string | null {
   if (state === null || state === 'gone') return 'is gone';
   if (state === 'paused') return 'is paused';

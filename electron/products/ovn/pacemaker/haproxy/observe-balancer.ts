@@ -15,16 +15,19 @@ import type { Backend, BalancerFacts } from './facts.ts';
 import { balancerWarnings } from './warnings.ts';
 
 export interface BalancerSources {
-  /** Name of the node, which is also its role (`auxiliaryRole`). */
+  /** The name of the balancer's node, which is also its role (`auxiliaryRole`). */
   readonly node: string;
   readonly backends: readonly Backend[];
-  /** The resource whose promoted node must be the only server that is up. */
+  /** The Pacemaker resource whose promoted node must be the only server that is up. */
   readonly resource: string;
-  /** Watches the cluster behind it. */
+  /** Creates the observer of the cluster behind the balancer. */
   readonly behind: OpenWatch;
 }
 
-/** Watches a lab behind a load balancer: HAProxy's statistics, and the cluster itself. */
+/**
+ * Observes a lab behind a load balancer. It wraps the observer of the cluster, and adds HAProxy's backends, its
+ * warnings, and the outages that it causes.
+ */
 export function watchBalancer(lab: ObservedLab, { node, backends, resource, behind }: BalancerSources): Watch {
   const isBalancer = ({ labels }: FoundNode) => auxiliaryRole(labels) === node;
   const sources = lab.sources((options) => new BalancerSource(options), isBalancer);
@@ -32,7 +35,7 @@ export function watchBalancer(lab: ObservedLab, { node, backends, resource, behi
   return {
     current: (lasts) => {
       const cluster = observeCluster();
-      const balancer = factsOf(node, sources);
+      const balancer = collectFacts(node, sources);
       const observed = observedBy('show stat of HAProxy', balancer);
       const databases = cluster.databases.map((database) => {
         const backend = backends.find((one) => one.database === database.id);
@@ -43,7 +46,7 @@ export function watchBalancer(lab: ObservedLab, { node, backends, resource, behi
       return {
         ...cluster,
         databases,
-        entities: joined(cluster.entities ?? null, observed, backendEntities(balancer, backends)),
+        entities: mergeEntities(cluster.entities ?? null, observed, backendEntities(balancer, backends)),
         services: new Map([...cluster.services, [node, balancer.answers ? ['haproxy'] : []]]),
         answers: new Map([...cluster.answers, [node, observed]]),
         warnings: [...balancerWarnings({ balancer, backends, promoted }, lasts), ...cluster.warnings],
@@ -52,23 +55,23 @@ export function watchBalancer(lab: ObservedLab, { node, backends, resource, behi
   };
 }
 
-function factsOf(node: string, sources: NodeSources<BalancerSource>): BalancerFacts {
-  const [found] = sources.nodes;
+function collectFacts(node: string, sources: NodeSources<BalancerSource>): BalancerFacts {
+  const [balancerNode] = sources.nodes;
   const source = sources.of(node);
-  const runs = found?.state === 'running';
+  const isRunning = balancerNode?.state === 'running';
   return {
     node,
-    state: found?.state ?? null,
-    cut: found !== undefined && found.detached.length > 0,
-    answers: runs && source?.answers === true,
-    asking: sources.asking(node) || (runs && source?.late === true),
+    state: balancerNode?.state ?? null,
+    cut: balancerNode !== undefined && balancerNode.detached.length > 0,
+    answers: isRunning && source?.answers === true,
+    asking: sources.asking(node) || (isRunning && source?.late === true),
     absent: source?.absent === true,
     lastAnswerAt: source?.lastAnswerAt ?? null,
     stats: source?.backends ?? [],
   };
 }
 
-/** Null while that is unknown. */
+/** Lists the nodes on which Pacemaker has promoted the resource, or returns null while that is unknown. */
 function promotedNodes({ entities }: Observations, resource: string): readonly string[] | null {
   if (entities?.answers !== true) return null;
   const places = entities.entities.find(({ name }) => name === resource)?.on ?? [];
@@ -76,11 +79,15 @@ function promotedNodes({ entities }: Observations, resource: string): readonly s
 }
 
 /**
- * Combines the entities of two sources. The result counts as answered if one of them responds. The entities of the
- * other one say themselves that their state is unknown.
+ * Combines the entities of the cluster and of the balancer. The result counts as responding if either source does. The
+ * entities of the other one then report their own state as unknown.
  */
-function joined(kept: EntitiesView | null, balancer: Observed, own: EntitiesView['entities']): EntitiesView {
-  const sources = kept === null ? [balancer] : [kept, balancer];
+function mergeEntities(
+  clusterEntities: EntitiesView | null,
+  balancer: Observed,
+  balancerEntities: EntitiesView['entities'],
+): EntitiesView {
+  const sources = clusterEntities === null ? [balancer] : [clusterEntities, balancer];
   const responding = sources.filter(({ answers }) => answers);
   const times = (responding.length > 0 ? responding : sources).flatMap(({ observedAt }): readonly Millis[] =>
     observedAt === null ? [] : [observedAt],
@@ -89,14 +96,14 @@ function joined(kept: EntitiesView | null, balancer: Observed, own: EntitiesView
     source: (responding.length > 0 ? responding : sources).map(({ source }) => source).join(', '),
     observedAt: times.length === 0 ? null : Math.max(...times),
     answers: responding.length > 0,
-    entities: [...(kept?.entities ?? []), ...own],
+    entities: [...(clusterEntities?.entities ?? []), ...balancerEntities],
   };
 }
 
 /**
- * Why clients cannot write to a database through the balancer, though one copy is active. Null if HAProxy sends all of
- * them to that copy, and if its state is unknown: that has a warning of its own.
- * @param active node with the active copy; null if there is none
+ * Diagnoses why clients cannot write to a database through the balancer, although a server is active. Returns null if
+ * HAProxy sends all of them to that server, or if its state is unknown, which has a warning of its own.
+ * @param active the node with the active server; null if there is none
  */
 export function balancerOutage(facts: BalancerFacts, { name, short }: Backend, active: string | null): Outage | null {
   const servers = facts.stats.find((one) => one.name === name)?.servers;

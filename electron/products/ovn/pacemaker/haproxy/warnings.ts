@@ -6,26 +6,26 @@ import { statsSocket, type WatchedServer } from './balancer-source.ts';
 import { balancerProblemOf, type Backend, type BalancerFacts } from './facts.ts';
 
 /**
- * Milliseconds for which each state must last before it is reported. HAProxy marks a server as DOWN after two failed
- * checks, and as UP after one good check. A check without a response takes 2 s. So during a failover, the old server
- * can be UP beside the new one for up to 5 s. When HAProxy starts, all servers are UP.
+ * How long each state must persist before it is reported. HAProxy marks a server as DOWN after two failed checks, and
+ * as UP after one good check. A check without a response takes 2 s. So during a failover, the old server can be UP
+ * beside the new one for up to 5 s. When HAProxy starts, all servers are UP.
  */
-const delays = { noServer: 500, differs: 4000, several: 6000 };
+const debounceMs = { noServer: 500, differs: 4000, several: 6000 };
 
 export interface WarningFacts {
   readonly balancer: BalancerFacts;
   readonly backends: readonly Backend[];
-  /** Nodes that are promoted according to the cluster manager; null if that is unknown. */
+  /** The nodes that are promoted according to Pacemaker, or null if that is unknown. */
   readonly promoted: readonly string[] | null;
 }
 
-/** Warnings about a load balancer, and about differences between its view and that of the cluster manager. */
+/** Returns the warnings about a load balancer, and about differences between its view and Pacemaker's. */
 export function balancerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const condition = balancerProblemOf(facts.balancer);
-  return condition === null ? opinions(facts, lasts) : [unreachable(facts.balancer, condition)];
+  return condition === null ? listBackendWarnings(facts, lasts) : [unavailableWarning(facts.balancer, condition)];
 }
 
-function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function listBackendWarnings({ balancer, backends, promoted }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { node, answers, stats } = balancer;
   if (!answers) return [];
   return backends.flatMap(({ name, database, short }): readonly Warning[] => {
@@ -34,7 +34,7 @@ function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts):
     const up = servers.filter((server) => server.up);
     const names = up.map((server) => server.name);
     if (names.length === 0) {
-      if (!lasts(`${name} none`, delays.noServer)) return [];
+      if (!lasts(`${name} none`, debounceMs.noServer)) return [];
       const checks = servers
         .map(
           (server) => `${server.name} ${server.status === 'MAINT' ? server.status : (server.check ?? server.status)}`,
@@ -45,21 +45,21 @@ function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts):
       const advice =
         disabled === undefined
           ? { fix: 'Check in `pcs status` why no server is promoted.' }
-          : typedOn(
+          : adviseCommandOnNode(
               node,
               `${disabled.name} is promoted, but disabled in HAProxy. Enable it`,
-              ask(`enable server ${name}/${disabled.name}`),
+              formatSocketCommand(`enable server ${name}/${disabled.name}`),
             );
       return [{ code: 'balancer/no-server', message, ...advice, node, peers: [], database }];
     }
     if (up.length > 1) {
-      const why = whySeveral({ name, up }, promoted, lasts);
+      const why = explainSeveralServers({ name, up }, promoted, lasts);
       if (why === null) return [];
       const message = `${node} considers ${listed(names)} active in ${short}, and sends clients to each in turn. ${why.text}`;
       return [{ code: 'balancer/several-servers', message, ...why.advice, node, database }];
     }
     if (promoted === null || promoted.length !== 1 || promoted[0] === names[0]) return [];
-    if (!lasts(`${name} differs`, delays.differs)) return [];
+    if (!lasts(`${name} differs`, debounceMs.differs)) return [];
     const message = `${node} sends clients of ${short} to ${listed(names)}, but Pacemaker promoted ${listed(promoted)}.`;
     return [
       { code: 'balancer/differs', message, fix: 'Compare `pcs status` with `show stat` of HAProxy.', node, database },
@@ -67,8 +67,11 @@ function opinions({ balancer, backends, promoted }: WarningFacts, lasts: Lasts):
   });
 }
 
-/** Null as long as it can be normal: during a failover, and when HAProxy starts. */
-function whySeveral(
+/**
+ * Explains why several servers of a backend are UP. Returns null as long as that can be normal: during a failover, and
+ * when HAProxy starts.
+ */
+function explainSeveralServers(
   { name: backend, up }: { readonly name: string; readonly up: readonly WatchedServer[] },
   promoted: readonly string[] | null,
   lasts: Lasts,
@@ -80,53 +83,56 @@ function whySeveral(
       advice: { fix: 'Use a check that only the active server passes', remedies: [actionRemedy('transact-check')] },
     };
   }
-  // The last check can be older than a failover. By the end of this time, there is a newer one.
-  const writes = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
-  const persists = lasts(`${backend} takes writes ${writes.join(' ')}`, delays.several);
-  if (writes.length > 1 && (persists || writes.filter((name) => promoted?.includes(name)).length > 1)) {
-    const text = `${writes.length === 2 ? 'Both accept' : `${listed(writes)} accept`} writes: the database is split.`;
+  // The last check can predate a failover. By the end of the debounce delay, there is a newer one.
+  const writableServers = up.filter(({ check }) => check === 'L7OK').map(({ name }) => name);
+  const persists = lasts(`${backend} takes writes ${writableServers.join(' ')}`, debounceMs.several);
+  if (
+    writableServers.length > 1 &&
+    (persists || writableServers.filter((name) => promoted?.includes(name)).length > 1)
+  ) {
+    const text = `${writableServers.length === 2 ? 'Both accept' : `${listed(writableServers)} accept`} writes: the database is split.`;
     return { text, advice: { fix: 'Demote one of them.' } };
   }
-  if (!lasts(`${backend} several`, delays.several)) return null;
+  if (!lasts(`${backend} several`, debounceMs.several)) return null;
   const others = up.filter(({ name }) => promoted?.includes(name) !== true);
   const statuses = (others.length > 0 ? others : up).map(
-    ({ name, status, check }) => `${name} ${words(status, check)}`,
+    ({ name, status, check }) => `${name} ${formatStatus(status, check)}`,
   );
-  const by =
+  const promotionText =
     promoted === null
       ? 'It is unknown which of them Pacemaker promoted'
       : promoted.length === 0
         ? 'Pacemaker promoted none of them'
         : `Pacemaker promoted ${listed(promoted)}`;
-  const late = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
+  const delayNote = promoted?.length === 1 ? ': HAProxy has not noticed yet' : '';
   return {
-    text: `${by}${late} (${statuses.join(', ')}).`,
+    text: `${promotionText}${delayNote} (${statuses.join(', ')}).`,
     advice: { fix: 'Compare `pcs status` with `show stat` of HAProxy.' },
   };
 }
 
-const words = (status: string, check: string | null): string => (check === null ? status : `${status} ${check}`);
+const formatStatus = (status: string, check: string | null): string => (check === null ? status : `${status} ${check}`);
 
-const ask = (request: string): string => `echo '${request}' | socat - ${statsSocket}`;
+const formatSocketCommand = (request: string): string => `echo '${request}' | socat - ${statsSocket}`;
 
-const typedOn = (node: string, lead: string, command: string): Advice => ({
+const adviseCommandOnNode = (node: string, lead: string, command: string): Advice => ({
   fix: `${lead}, on ${node}: \`${command}\``,
   remedies: [{ do: 'type', node, command }],
 });
 
-const unreachable = (balancer: BalancerFacts, condition: string): Warning => ({
+const unavailableWarning = (balancer: BalancerFacts, condition: string): Warning => ({
   code: 'balancer/away',
   message: `${balancer.node} ${condition}, so clients cannot reach the databases, and standbys do not replicate.`,
-  ...awayAdvice(balancer),
+  ...suggestBalancerRepair(balancer),
   node: balancer.node,
 });
 
-function awayAdvice({ node, state, cut, absent }: BalancerFacts): Advice {
+function suggestBalancerRepair({ node, state, cut, absent }: BalancerFacts): Advice {
   if (state === null || state === 'gone')
     return { fix: 'Finish the lab, which creates the node again.', remedies: [{ do: 'finish' }] };
   if (cut) return { fix: `Reconnect ${node}` };
   if (state !== 'running') return { fix: `${state === 'paused' ? 'Resume' : 'Start'} ${node}` };
   return absent
-    ? typedOn(node, 'If it does not start, its log says why. Start it', 'sv start haproxy')
+    ? adviseCommandOnNode(node, 'If it does not start, its log says why. Start it', 'sv start haproxy')
     : { fix: `Restart ${node}.`, remedies: [{ do: 'restart', nodes: [node] }] };
 }

@@ -4,9 +4,9 @@ import { unknownCause } from '../../../../core/recipes/causes.ts';
 import { bestReport, type NodeReport } from './node-reports.ts';
 
 /**
- * Marks the replicas on nodes that respond, but that Pacemaker does not count as online. Such a node keeps its vote as
- * long as Corosync has it as a member (votequorum(5)). About nodes that are stopped or disconnected, the engine knows
- * better what is wrong.
+ * Marks as impaired the replicas on nodes that respond, but that Pacemaker does not count as online. Such a node keeps
+ * its vote as long as Corosync has it as a member (votequorum(5)). Stopped or disconnected nodes are left alone,
+ * because the engine's state explains them better.
  */
 export function withAbsent(database: DatabaseView, reports: readonly NodeReport[]): DatabaseView {
   const best = bestReport(reports)?.opinion;
@@ -15,19 +15,19 @@ export function withAbsent(database: DatabaseView, reports: readonly NodeReport[
     const status = best?.pacemaker?.nodes.find(({ name }) => name === replica.node)?.status ?? 'online';
     if (report?.answers !== true || report.cut || !/^(?:OFFLINE|UNCLEAN|pending)/.test(status)) return replica;
     const votes = best?.corosync?.members.some(({ name }) => name === replica.node) === true;
-    const isSpared = database.protocol === 'corosync' ? votes : replica.leads === true;
-    return isSpared ? replica : { ...replica, impaired: whyAbsent(report, status, votes) };
+    const isExempt = database.protocol === 'corosync' ? votes : replica.leads === true;
+    return isExempt ? replica : { ...replica, impaired: explainOffline(report, status, votes) };
   });
   return { ...database, replicas };
 }
 
-function whyAbsent({ node, opinion }: NodeReport, status: string, votes: boolean): Impairment {
+function explainOffline({ node, opinion }: NodeReport, status: string, votes: boolean): Impairment {
   const cause = 'offline';
   if (opinion !== null && opinion.stopped.length > 0) {
-    const what =
+    const situation =
       votes && !opinion.stopped.includes('corosync') ? 'still votes, but Pacemaker' : 'responds, but the cluster';
     const advice = adviseCommand(`pcs cluster start ${node}`, actionRemedy('start-cluster', node));
-    return { cause, message: `${node} ${what} is stopped there`, ...advice };
+    return { cause, message: `${node} ${situation} is stopped there`, ...advice };
   }
   if (status === 'pending') return { cause, message: `${node} is still joining the cluster` };
   const message = `${node} responds, but its status in Pacemaker is ${status}`;

@@ -1,20 +1,26 @@
 import type { Element } from '@xmldom/xmldom';
 import { attribute, child, children, descendants, isTrueValue, readXml } from './xml.ts';
 
-/** A constraint, described with the words of `pcs constraint`. */
+/** A Pacemaker constraint, described in the terms of `pcs constraint`. */
 export interface Constraint {
   readonly id: string;
   /** The resources that it restricts. */
   readonly resources: readonly string[];
-  /** E.g. `promote ovndb_servers-master then start VirtualIP`. */
+  /** The constraint as text, e.g. `promote ovndb_servers-master then start VirtualIP`. */
   readonly text: string;
-  /** Set if its second resource waits until the first is promoted, or if the first is kept with the second. */
+  /**
+   * `afterPromotion` if its second resource waits until the first is promoted. `colocated` if the first is kept with
+   * the second.
+   */
   readonly ties?: 'afterPromotion' | 'colocated';
-  /** Created by `pcs resource move-with-constraint` or `ban`. It stays until `pcs resource clear`. */
+  /**
+   * Whether `pcs resource move-with-constraint` or `ban` created it. Such a constraint stays until
+   * `pcs resource clear`.
+   */
   readonly leftByMove: boolean;
   /**
-   * Only for a location. `on` says whether it holds for a node, and is missing for a rule that depends on more than
-   * names.
+   * Set for a location constraint. `on` tells whether it applies to a node, and is omitted for a rule that depends on
+   * more than node names.
    */
   readonly location?: { readonly score: number; readonly on?: (node: string) => boolean };
 }
@@ -23,23 +29,23 @@ export interface Constraint {
 export interface ConfiguredResource {
   readonly id: string;
   readonly clone: string | null;
-  /** E.g. `ovn:ovndb-servers`. */
+  /** The resource agent, e.g. `ovn:ovndb-servers`. */
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
   /** Where `notify` is set. It only has an effect on the clone. */
   readonly notify: 'clone' | 'primitive' | 'none';
 }
 
-/** The configuration of a cluster, which all its nodes share. */
+/** The configuration part of Pacemaker's Cluster Information Base (CIB), which all nodes share. */
 export interface Cib {
-  /** E.g. `no-quorum-policy` `stop`. */
+  /** The cluster properties, e.g. `no-quorum-policy` with the value `stop`. */
   readonly properties: Readonly<Record<string, string>>;
   readonly resources: readonly ConfiguredResource[];
   readonly constraints: readonly Constraint[];
 }
 
 /**
- * `cibadmin -Q -o configuration` of Pacemaker 2.1 (xml/pacemaker-3.9.rng), or a whole `<cib>`.
+ * Parses the output of `cibadmin -Q -o configuration` of Pacemaker 2.1 (xml/pacemaker-3.9.rng), or a whole `<cib>`.
  * @throws LabError 'source/unreadable'
  */
 export function readCib(text: string): Cib {
@@ -74,7 +80,10 @@ export function readCib(text: string): Cib {
 const pairs = (set: Element): readonly (readonly [string, string])[] =>
   children(set, 'nvpair').map((pair) => [attribute(pair, 'name'), attribute(pair, 'value')] as const);
 
-/** The resources that hold the address which the clients of a resource use. Empty behind a load balancer. */
+/**
+ * Lists the resources that hold the virtual IP address which the clients of `resource` use. There are none behind a
+ * load balancer.
+ */
 export function addressesIn({ resources }: Cib, resource: string): readonly string[] {
   const ip = resources.find(({ id }) => id === resource)?.parameters['master_ip'];
   return resources
@@ -82,47 +91,54 @@ export function addressesIn({ resources }: Cib, resource: string): readonly stri
     .map(({ id }) => id);
 }
 
-/** An element below `<constraints>`. */
+/** Parses an element below `<constraints>`. */
 export function readConstraint(element: Element): Constraint {
-  const at = (name: string) => attribute(element, name);
-  const id = at('id');
+  const getAttribute = (name: string) => attribute(element, name);
+  const id = getAttribute('id');
   const leftByMove = /^cli-(prefer|ban)-/.test(id);
-  const role = (name: string) => (at(name) === '' || at(name) === 'Started' ? '' : `${at(name)} `);
+  const role = (name: string) =>
+    getAttribute(name) === '' || getAttribute(name) === 'Started' ? '' : `${getAttribute(name)} `;
   switch (element.tagName) {
     case 'rsc_order': {
-      const first = at('first-action') || 'start';
+      const first = getAttribute('first-action') || 'start';
       // Pacemaker uses the first action if the second is missing.
-      const text = `${first} ${at('first')} then ${at('then-action') || first} ${at('then')}`;
+      const text = `${first} ${getAttribute('first')} then ${getAttribute('then-action') || first} ${getAttribute('then')}`;
       return {
         id,
-        resources: [at('first'), at('then')],
+        resources: [getAttribute('first'), getAttribute('then')],
         text,
         leftByMove,
         ...(first === 'promote' ? { ties: 'afterPromotion' } : {}),
       };
     }
     case 'rsc_colocation': {
-      const text = `${role('rsc-role')}${at('rsc')} with ${role('with-rsc-role')}${at('with-rsc')} (score ${at('score')})`;
-      return { id, resources: [at('rsc'), at('with-rsc')], text, leftByMove, ties: 'colocated' };
+      const text = `${role('rsc-role')}${getAttribute('rsc')} with ${role('with-rsc-role')}${getAttribute('with-rsc')} (score ${getAttribute('score')})`;
+      return { id, resources: [getAttribute('rsc'), getAttribute('with-rsc')], text, leftByMove, ties: 'colocated' };
     }
     case 'rsc_location': {
       const rule = child(element, 'rule');
-      const score = at('score') || attribute(rule, 'score') || attribute(rule, 'score-attribute');
-      const where = at('node') || `the nodes of a rule`;
-      const subject = `${role('role') || (attribute(rule, 'role') && `${attribute(rule, 'role')} `)}${at('rsc') || at('rsc-pattern')}`;
+      const score = getAttribute('score') || attribute(rule, 'score') || attribute(rule, 'score-attribute');
+      const where = getAttribute('node') || `the nodes of a rule`;
+      const subject = `${role('role') || (attribute(rule, 'role') && `${attribute(rule, 'role')} `)}${getAttribute('rsc') || getAttribute('rsc-pattern')}`;
       const text = `${subject} ${score.startsWith('-') ? 'avoids' : 'prefers'} ${where} (score ${score})`;
-      return { id, resources: [at('rsc')], text, leftByMove, location: locationOf(at('node'), score, rule) };
+      return {
+        id,
+        resources: [getAttribute('rsc')],
+        text,
+        leftByMove,
+        location: parseLocation(getAttribute('node'), score, rule),
+      };
     }
     default:
-      return { id, resources: [at('rsc')].filter(Boolean), text: `${element.tagName} ${id}`, leftByMove };
+      return { id, resources: [getAttribute('rsc')].filter(Boolean), text: `${element.tagName} ${id}`, leftByMove };
   }
 }
 
-/** What `INFINITY` stands for (Pacemaker Explained, "Infinity Math"). */
+/** The score that `INFINITY` stands for (Pacemaker Explained, "Infinity Math"). */
 const infinity = 1_000_000;
 
-function locationOf(node: string, text: string, rule: Element | null): NonNullable<Constraint['location']> {
-  // The name of an attribute can stand for any score.
+function parseLocation(node: string, text: string, rule: Element | null): NonNullable<Constraint['location']> {
+  // A score can also be the name of an attribute, which could have any value. It counts as infinite.
   const score = /^[+-]?\d+$/.test(text) ? Number(text) : text === '-INFINITY' ? -infinity : infinity;
   if (node !== '') return { score, on: (one) => one === node };
   const [only, another] = children(rule, 'expression');

@@ -11,8 +11,8 @@ import { certificateOf } from '../tls.ts';
 import type { Observations } from '../../../../core/observers/observer.ts';
 
 /**
- * Adds to a watch what clients get at the only address that they know: the virtual one, or that of the load balancer.
- * It wraps all other watches, so that nothing is tried during an outage that one of them explains.
+ * Wraps the observer of a Pacemaker lab to probe the only address that clients know: the virtual one, or that of the
+ * load balancer. It wraps all other observers, so that no probe runs during an outage that one of them explains.
  */
 export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
   const observe = lab.nest(behind);
@@ -36,20 +36,21 @@ export function watchClients(lab: ObservedLab, behind: OpenWatch): Watch {
   const probed = (database: DatabaseView) => probes.get(database.id)?.(database) ?? { database, warnings: [] };
   return {
     current: () => {
-      const seen = observe();
-      const all = seen.databases.map(probed);
+      const observations = observe();
+      const probeResults = observations.databases.map(probed);
       return {
-        ...seen,
-        databases: all.map(({ database }) => database),
-        warnings: [...whileForming(seen), ...all.flatMap(({ warnings }) => warnings)],
+        ...observations,
+        databases: probeResults.map(({ database }) => database),
+        warnings: [...whileForming(observations), ...probeResults.flatMap(({ warnings }) => warnings)],
       };
     },
   };
 }
 
 /**
- * Marks the warnings about what a run has yet to start, so that they are not shown while it runs. A new cluster has no
- * quorum, then no promoted server, then no address. The chassis of a node is started last, when all of that works.
+ * Marks as unfinished the warnings about parts that a run has yet to start, so that they are hidden while it runs. A
+ * new cluster has no quorum, then no promoted server, then no address. The chassis of a node is started last, when all
+ * of that works.
  */
 export function whileForming({
   warnings,

@@ -1,6 +1,6 @@
 import { LabError } from '../../../../../shared/errors.ts';
 
-/** A member of a node's partition. */
+/** A member of the Corosync partition that a node is in. */
 export interface CorosyncMember {
   readonly id: string;
   readonly votes: number;
@@ -10,25 +10,25 @@ export interface CorosyncMember {
 
 /** Membership and votes, as seen by Corosync on one node. */
 export interface Quorumtool {
-  /** ID of the node itself. */
+  /** The id of the reporting node. */
   readonly nodeId: string;
-  /** ID of the membership, e.g. `1.9`: its representative and a hexadecimal sequence number. */
+  /** The id of the membership, e.g. `1.9`: its representative and a hexadecimal sequence number. */
   readonly ringId: string;
   readonly quorate: boolean;
   readonly expectedVotes: number;
   readonly totalVotes: number;
-  /** Number of votes needed for quorum. */
+  /** The number of votes needed for a quorum. */
   readonly needed: number;
-  /** As printed, e.g. `2Node`, `Quorate`, `WaitForAll`. */
+  /** The flags as printed, e.g. `2Node`, `Quorate`, `WaitForAll`. */
   readonly flags: readonly string[];
-  /** It prints `Activity blocked`, because it has no quorum. */
+  /** Whether the tool prints `Activity blocked`, because there is no quorum. */
   readonly blocked: boolean;
   readonly members: readonly CorosyncMember[];
 }
 
 /**
- * `corosync-quorumtool -s` of Corosync 3.1 (tools/corosync-quorumtool.c): lines `Key: value`, then a table. Its exit
- * code only says whether there is quorum, not whether the tool worked.
+ * Parses the output of `corosync-quorumtool -s` of Corosync 3.1 (tools/corosync-quorumtool.c): lines `Key: value`, then
+ * a table. Its exit code only says whether there is a quorum, not whether the tool worked.
  * @throws LabError 'source/unreadable'
  */
 export function readQuorumtool(text: string): Quorumtool {
@@ -57,23 +57,24 @@ export function readQuorumtool(text: string): Quorumtool {
   };
 }
 
-/** A link between the nodes, formerly called ring, as seen by one node. */
+/** A Corosync link between the nodes (a ring in older versions), as seen by one node. */
 export interface Link {
   readonly id: string;
   /** The node's own address on this link. */
   readonly address: string;
-  /** State of each node on this link: `localhost`, `connected` or `disconnected`. */
+  /** The state of each node on this link: `localhost`, `connected` or `disconnected`. */
   readonly nodes: readonly { readonly id: string; readonly state: string }[];
 }
 
 export interface Cfgtool {
-  /** E.g. `knet`. */
+  /** The transport, e.g. `knet`. */
   readonly transport: string;
   readonly links: readonly Link[];
 }
 
 /**
- * `corosync-cfgtool -s` of Corosync 3.1: a paragraph for each link, which lists all configured nodes, connected or not.
+ * Parses the output of `corosync-cfgtool -s` of Corosync 3.1: a paragraph for each link, which lists all configured
+ * nodes, connected or not.
  * @throws LabError 'source/unreadable'
  */
 export function readCfgtool(text: string): Cfgtool {
@@ -100,8 +101,8 @@ export interface ConfiguredNode {
 }
 
 /**
- * The nodes in `corosync.conf`(5): the sections `node { … }` of its `nodelist`, each with `nodeid` and `name`, as pcs
- * writes them.
+ * Parses the nodes in `corosync.conf`(5): the sections `node { … }` of its `nodelist`, each with `nodeid` and `name`,
+ * as pcs writes them.
  */
 export function readConfiguredNodes(text: string): readonly ConfiguredNode[] {
   return [...text.matchAll(/^\s*node \{([^}]*)\}/gm)].flatMap(([, section = '']) => {

@@ -9,21 +9,21 @@ export interface ClusterNode {
   readonly id: string;
   readonly online: boolean;
   readonly isDc: boolean;
-  /** As `crm_mon` prints it, e.g. `online`, `OFFLINE`, `standby`, `UNCLEAN (offline)`. */
+  /** The status as `crm_mon` prints it, e.g. `online`, `OFFLINE`, `standby`, `UNCLEAN (offline)`. */
   readonly status: string;
-  /** Its attributes, e.g. `master-ovndb_servers` `10`. */
+  /** The node attributes, e.g. `master-ovndb_servers` with the value `10`. */
   readonly attributes: Readonly<Record<string, string>>;
 }
 
 /** One instance of a resource. */
 export interface Instance {
-  /** E.g. `ovndb_servers`. */
+  /** The id of the resource, e.g. `ovndb_servers`. */
   readonly id: string;
   /** The clone that it belongs to, e.g. `ovndb_servers-master`. Null if it is not part of a clone. */
   readonly clone: string | null;
-  /** E.g. `ocf:ovn:ovndb-servers`. */
+  /** The resource agent, e.g. `ocf:ovn:ovndb-servers`. */
   readonly agent: string;
-  /** As printed: `Promoted`, `Unpromoted`, `Started`, `Stopped`, `Promoting` … */
+  /** The role as printed, e.g. `Promoted`, `Unpromoted`, `Started`, `Stopped`, `Promoting`. */
   readonly role: string;
   /** The role that `target-role` limits it to, e.g. `Stopped` for a disabled resource. Empty if it is not limited. */
   readonly targetRole: string;
@@ -39,37 +39,37 @@ export interface History {
   readonly resource: string;
   readonly failCount: number;
   /**
-   * It failed as often as its `migration-threshold` allows, so it cannot run on this node until the failures are
-   * cleaned up.
+   * Whether it has failed as often as its `migration-threshold` allows, so that it cannot run on this node until the
+   * failures are cleaned up.
    */
   readonly blocked: boolean;
-  /** Time, as printed. Null if it is not known. */
+  /** The time of the last failure, as printed. Null if it is not known. */
   readonly lastFailure: string | null;
 }
 
 /** A failed action, e.g. `demote` of `ovndb_servers` on node-2: `not running`. */
 export interface Failure {
   readonly node: string;
-  /** Key of the operation, e.g. `ovndb_servers_demote_0`. */
+  /** The key of the operation, e.g. `ovndb_servers_demote_0`. */
   readonly key: string;
   readonly task: string;
-  /** Number of the call on its node. */
+  /** The number of the call on its node. */
   readonly call: string;
   /** What the action returned, e.g. `not running`, or why it returned nothing, e.g. `Timed Out`. */
   readonly result: string;
   readonly reason: string;
-  /** Time, as printed. */
+  /** The time of the failure, as printed. */
   readonly at: string;
 }
 
-/** The id of the resource whose action failed. */
+/** Returns the id of the resource whose action failed. */
 export const resourceOf = ({ key, task }: Failure): string => key.slice(0, key.lastIndexOf(`_${task}_`));
 
-/** The cluster, as seen by Pacemaker on one node. */
+/** The state of the cluster, as `crm_mon` reports it on one node. */
 export interface CrmMon {
-  /** Changes with the state, and with the second in which the configuration was last changed. */
+  /** A hash that changes with the state, and with the second in which the configuration was last changed. */
   readonly digest: string;
-  /** Name of the designated controller, the node that makes the decisions. Null while there is none. */
+  /** The name of the designated controller, the node that makes the decisions. Null while there is none. */
   readonly dc: string | null;
   /** Whether the partition of this node has quorum. */
   readonly quorate: boolean;
@@ -81,8 +81,8 @@ export interface CrmMon {
 }
 
 /**
- * `crm_mon -1 --inactive --output-as=xml` of Pacemaker 2.1 (xml/api/crm_mon-2.25.rng): <pacemaker-result> with
- * <summary>, <nodes>, <resources>, <node_attributes>, <node_history>, <failures>.
+ * Parses the output of `crm_mon -1 --inactive --output-as=xml` of Pacemaker 2.1 (xml/api/crm_mon-2.25.rng):
+ * <pacemaker-result> with <summary>, <nodes>, <resources>, <node_attributes>, <node_history>, <failures>.
  * @throws LabError 'source/unreadable'
  */
 export function readCrmMon(text: string): CrmMon {
@@ -107,14 +107,14 @@ export function readCrmMon(text: string): CrmMon {
       id: attribute(node, 'id'),
       online: isTrue(node, 'online'),
       isDc: isTrue(node, 'is_dc'),
-      status: statusOf(node),
+      status: formatNodeStatus(node),
       attributes: attributes.get(attribute(node, 'name')) ?? {},
     })),
     instances: descendants(child(root, 'resources'), 'resource').map(readInstance),
     history: children(child(root, 'node_history'), 'node').flatMap((node) =>
       children(node, 'resource_history').map((one) => {
-        const failCount = scoreOf(attribute(one, 'fail-count')) || 0;
-        const threshold = scoreOf(attribute(one, 'migration-threshold')) || infinity;
+        const failCount = parseScore(attribute(one, 'fail-count')) || 0;
+        const threshold = parseScore(attribute(one, 'migration-threshold')) || infinity;
         return {
           node: attribute(node, 'name'),
           resource: attribute(one, 'id'),
@@ -139,7 +139,7 @@ export function readCrmMon(text: string): CrmMon {
 /** The value of INFINITY in Pacemaker. It is also the fail count of an action that must not be tried again. */
 const infinity = 1_000_000;
 
-const scoreOf = (text: string): number => (text === 'INFINITY' ? infinity : Number(text));
+const parseScore = (text: string): number => (text === 'INFINITY' ? infinity : Number(text));
 
 function readInstance(element: Element): Instance {
   const clone = element.parentNode?.nodeName === 'clone' ? attribute(element.parentNode as Element, 'id') : null;
@@ -157,10 +157,10 @@ function readInstance(element: Element): Instance {
 }
 
 /**
- * The status that the text output of crm_mon has for these attributes (lib/pengine/pe_output.c of 2.1,
- * `node_text_status`).
+ * Returns the status that the text output of crm_mon shows for a node with these attributes (lib/pengine/pe_output.c of
+ * 2.1, `node_text_status`).
  */
-function statusOf(node: Element): string {
+function formatNodeStatus(node: Element): string {
   const online = isTrue(node, 'online');
   const pending = isTrue(node, 'pending');
   if (isTrue(node, 'unclean')) return `UNCLEAN (${online ? 'online' : pending ? 'pending' : 'offline'})`;
