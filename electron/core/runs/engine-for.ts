@@ -82,11 +82,11 @@ function findDownloadObstacle(builder: Engine): Lack | undefined {
 }
 
 /** Lists the engine capabilities that these steps require, apart from building images. */
-function listRequiredAbilities(steps: readonly Step[], forms: boolean): readonly Ability[] {
+function listRequiredAbilities(steps: readonly Step[], formsCluster: boolean): readonly Ability[] {
   const nodes = steps.flatMap((step) => (step.kind === 'nodes' ? step.nodes : []));
   const networks = steps.flatMap((step) => (step.kind === 'networks' ? step.networks : []));
   const sharedNetworks = networks.filter(
-    ({ name }) => forms && nodes.filter((node) => node.networks.some((one) => one.name === name)).length > 1,
+    ({ name }) => formsCluster && nodes.filter((node) => node.networks.some((one) => one.name === name)).length > 1,
   );
   return [
     'networks',

@@ -281,8 +281,12 @@ export class Runs extends LiveRuns {
   }
 
   #chooseEngine(request: LabRequest): Promise<Engine> {
-    const forms = recipeOf(this.deps.recipes, request).formsCluster?.(request) ?? true;
-    return engineFor(this.deps.engine, { request, forms, plan: () => planDeploy(this.deps, this.subnets, request) });
+    const formsCluster = recipeOf(this.deps.recipes, request).formsCluster?.(request) ?? true;
+    return engineFor(this.deps.engine, {
+      request,
+      forms: formsCluster,
+      plan: () => planDeploy(this.deps, this.subnets, request),
+    });
   }
 
   async #getPlans(lab: string): Promise<Plans> {

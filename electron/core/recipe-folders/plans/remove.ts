@@ -18,7 +18,11 @@ import { forms, mark, unmark } from './nodes.ts';
 import { awaitedMembers, formTimeout, missingIn } from './waits.ts';
 import { isPutOut } from '../../recipes/removal.ts';
 
-/** @throws LabError 'input/invalid' if the cluster could not go on without the node */
+/**
+ * Plans the removal of a node from a lab of a recipe folder: the guard, the recipe's `leave` steps, the removal of the
+ * container, and its `forget` steps.
+ * @throws LabError 'input/invalid' if the cluster could not continue without the node
+ */
 export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
   const { node, request, found } = lab;
   if (found.nodes.every((one) => one.node === node))
@@ -26,32 +30,34 @@ export function removeSteps(file: RecipeFile, lab: Removal): readonly Step[] {
       field: 'node',
       fix: `Destroy ${request.name} instead.`,
     });
-  if (isUntouched(lab, node)) return [removal(node)];
+  if (isUntouched(lab, node)) return [removeContainerStep(node)];
   refuseRemoval(file, lab);
-  const plan = new Departure(file, lab, [node]);
-  // Without the mark, `finish` replaces a node whose removal was interrupted.
+  const plan = new LeavePlanner(file, lab, [node]);
+  // Remove the member marker first, so that `quorate finish` replaces the node if its removal is interrupted.
   const unmarking = commandsStep(`unmark:${node}`, `Mark ${node} as leaving`, [[unmark(node)]], {
     undo: [mark(node)],
     undoAtOnce: true,
   });
   const isMarked = forms(request) && viewOf(lab).nodes.some(({ name, unfinished }) => name === node && !unfinished);
   return [
-    // Those with votes are guarded alike in every recipe (`recipes/guard/foreign-voter.ts`).
+    // Guard only the databases without voting. Those with voting are guarded in the same way for every recipe
+    // (`recipes/guard/foreign-voter.ts`).
     ...removalGuard(
       file,
       lab,
       viewOf(lab).databases.filter((one) => !hasVotes(one)),
     ),
-    ...(isMarked && !plan.isAway(node) ? [unmarking] : []),
+    ...(isMarked && !plan.skipsNode(node) ? [unmarking] : []),
     ...plan.before(),
-    removal(node),
+    removeContainerStep(node),
     ...plan.after(),
   ];
 }
 
 /**
- * Takes half-joined nodes out of the cluster: the steps before and after their containers are replaced.
- * @throws LabError 'input/invalid' as {@link removeSteps} without `force`
+ * Plans taking half-joined nodes out of the cluster. Returns the steps to run before and after their containers are
+ * replaced.
+ * @throws LabError 'input/invalid' as {@link planFolderRemoveMember} does without `force`
  */
 export function discardSteps(
   file: RecipeFile,
@@ -62,26 +68,26 @@ export function discardSteps(
   const removals = nodes.map((node) => ({ ...lab, node, force: false }));
   for (const one of removals) refuseRemoval(file, one);
   const guards = removals.flatMap((one) => removalGuard(file, one, viewOf(lab).databases));
-  const plan = new Departure(file, { ...lab, force: false }, nodes);
+  const plan = new LeavePlanner(file, { ...lab, force: false }, nodes);
   return { before: [...guards, ...plan.before()], after: plan.after() };
 }
 
-/** Only the recipe's `leave` for a node. */
+/** Plans only the recipe's `leave` steps for a node, without removing its container. */
 export const leaveSteps = (file: RecipeFile, lab: Removal): readonly Step[] =>
-  new Departure(file, lab, [lab.node]).leave(lab.node);
+  new LeavePlanner(file, lab, [lab.node]).leave(lab.node);
 
-/** `$force` for the steps of `leave`, unless the recipe has a setting of that name. */
+/** Returns the variable `$force` for the `leave` steps, unless the recipe has a setting of that name. */
 export const leaveSettings = ({ settings }: RecipeFile, force: boolean): { readonly force?: boolean } =>
   settings.some(({ key }) => key === 'force') ? {} : { force };
 
-/** Whether a node was never started, or no cluster was formed at all. */
+/** Whether a node can simply be deleted, because it was never started or no cluster was formed at all. */
 function isUntouched({ found, view }: Lab, node: string): boolean {
   if (found.nodes.some((one) => one.node === node && one.state === 'created')) return true;
-  const copies = view?.databases.flatMap(({ replicas }) => replicas) ?? [];
-  return copies.length > 0 && copies.every(({ kind }) => kind === 'none');
+  const allReplicas = view?.databases.flatMap(({ replicas }) => replicas) ?? [];
+  return allReplicas.length > 0 && allReplicas.every(({ kind }) => kind === 'none');
 }
 
-const removal = (node: string): Step => ({
+const removeContainerStep = (node: string): Step => ({
   kind: 'remove-nodes',
   id: `remove:${node}`,
   title: `Remove ${node}`,
@@ -98,8 +104,8 @@ const waitStep = (id: string, title: string, unmet: StepOf<'wait'>['unmet']): St
   script: [],
 });
 
-/** The plan by which nodes leave the cluster. */
-class Departure {
+/** Builds the steps by which nodes leave the cluster, before and after their containers are removed. */
+class LeavePlanner {
   readonly #steps: FileSteps;
   readonly #view: LabView;
 
@@ -112,25 +118,29 @@ class Departure {
     this.#view = viewOf(lab);
   }
 
-  /** While their containers still exist. */
+  /** Returns the steps that run while the nodes' containers still exist. */
   before(): readonly Step[] {
-    return this.nodes.flatMap((node) => [...this.leave(node), ...this.#handOver(node)]);
+    return this.nodes.flatMap((node) => [...this.leave(node), ...this.#waitForSwitchover(node)]);
   }
 
   after(): readonly Step[] {
     const { nodes } = this;
     return [
-      ...this.#forget(),
-      waitStep('left', `Wait until the others work without ${listed(nodes)}`, (view) => this.#missing(view)),
+      ...this.#planForget(),
+      waitStep('left', `Wait until the others work without ${listed(nodes)}`, (view) => this.#describeUnmet(view)),
     ];
   }
 
-  /** A node that is put out is only asked if it has to hand over. */
-  isAway(node: string): boolean {
-    const own = this.#view.nodes.find(({ name }) => name === node);
-    if (own?.state !== 'running' || own.cut) return true;
-    const handsOver = (one: DatabaseView) => isOnlyPrimary(one, node) && replicaOn(one, node)?.cutFrom === undefined;
-    return isPutOut({ ...this.lab, node }) && !this.#view.databases.some(handsOver);
+  /**
+   * Whether the steps on this node are skipped: it is down or disconnected, or it is being removed by force and is not
+   * a primary that must switch over first.
+   */
+  skipsNode(node: string): boolean {
+    const nodeView = this.#view.nodes.find(({ name }) => name === node);
+    if (nodeView?.state !== 'running' || nodeView.cut) return true;
+    const needsSwitchover = (one: DatabaseView) =>
+      isOnlyPrimary(one, node) && replicaOn(one, node)?.cutFrom === undefined;
+    return isPutOut({ ...this.lab, node }) && !this.#view.databases.some(needsSwitchover);
   }
 
   leave(node: string): readonly Step[] {
@@ -143,13 +153,13 @@ class Departure {
       members,
       label: node,
       settings: leaveSettings(this.file, this.lab.force),
-      isAway: this.isAway(node),
+      isAway: this.skipsNode(node),
       handsOver: this.#view.databases.some((database) => isOnlyPrimary(database, node)),
     });
   }
 
-  /** The container stays until another node has the writes, whatever `leave` has done. */
-  #handOver(node: string): readonly Step[] {
+  /** Waits until another node has become the primary. The container stays until then, whatever `leave` has done. */
+  #waitForSwitchover(node: string): readonly Step[] {
     return this.#view.databases
       .filter((database) => isOnlyPrimary(database, node))
       .map(({ id, short, traits: { words } }) =>
@@ -161,7 +171,7 @@ class Departure {
       );
   }
 
-  #forget(): readonly Step[] {
+  #planForget(): readonly Step[] {
     const { file, nodes, lab } = this;
     const members = nodes.reduce(withoutMember, membersIn(file, this.#view));
     const needsLeader = file.forget.some(
@@ -177,21 +187,26 @@ class Departure {
         return { [laterLeader.leader]: leader, [laterLeader.leaderAddress]: addressOf(leader, lab.subnets) };
       },
     };
-    const part = { steps: file.forget, members, isAway: true, isLeaderLater };
+    const request = { steps: file.forget, members, isLeaderLater };
     return [
       ...(isLeaderLater ? [elected] : []),
-      ...nodes.flatMap((node) => this.#steps.of({ ...part, id: `forget:${node}`, nodes: [node], label: node })),
+      ...nodes.flatMap((node) =>
+        this.#steps.of({ ...request, id: `forget:${node}`, nodes: [node], label: node, isAway: true }),
+      ),
     ];
   }
 
-  /** A database that did not work before is not waited for. */
-  #missing({ databases }: LabView): string | null {
+  /**
+   * Describes what does not work yet without the removed nodes, or returns null. A database that did not work before is
+   * not waited for.
+   */
+  #describeUnmet({ databases }: LabView): string | null {
     const worked = this.#view.databases.filter((one) => tallyOf(one).state === 'quorum');
     for (const { id } of worked) {
-      const now = databases.find((one) => one.id === id);
-      if (now === undefined) return 'no response yet';
+      const current = databases.find((one) => one.id === id);
+      if (current === undefined) return 'no response yet';
       const staying = awaitedMembers(this.#view, id).filter((node) => !this.nodes.includes(node));
-      const missing = missingIn(now, staying, this.nodes);
+      const missing = missingIn(current, staying, this.nodes);
       if (missing !== null) return missing;
     }
     return null;

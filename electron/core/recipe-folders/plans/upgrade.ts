@@ -17,7 +17,10 @@ import { heirsIn, leaderIn, membersIn, withMember } from './members.ts';
 import { isOnlyPrimary } from './refusals.ts';
 import { isCheck } from '../../steps/step.ts';
 
-/** @param image the name of the image with the older version */
+/**
+ * Implements the setting `version` and the action `upgrade` for a recipe folder, from its key `upgrade`.
+ * @param image the name of the image with the older version
+ */
 export function versionsOf(file: RecipeFile, upgrade: FileUpgrade, image: string): Versions {
   const { from, to, leaderLast } = upgrade;
   const install = (node: string) => [scriptOn(node, upgrade.install, null)];
@@ -33,31 +36,31 @@ export function versionsOf(file: RecipeFile, upgrade: FileUpgrade, image: string
       if (leaderLast === null || others.length === 0 || leaderIn(file, view) !== node) return null;
       return `${node} leads, and ${listed(others)} still ${plural(others.length, 'has', 'have')} ${from}. ${foreignText(leaderLast)}`;
     },
-    steps: (asked) => {
-      refuseRestart(asked);
-      const { node, settings } = asked;
-      const view = viewOf(asked);
-      const led = view.databases.filter((database) => !hasVotes(database) && isOnlyPrimary(database, node));
-      const changes = led.flatMap((database): readonly Change[] => [
+    steps: (request) => {
+      refuseRestart(request);
+      const { node, settings } = request;
+      const view = viewOf(request);
+      const ledDatabases = view.databases.filter((database) => !hasVotes(database) && isOnlyPrimary(database, node));
+      const changes = ledDatabases.flatMap((database): readonly Change[] => [
         { does: 'promote', database },
         ...(heirsIn(database).length === 0 ? [{ does: 'stop', database, nodes: [node] } as const] : []),
       ]);
       const members = withMember(membersIn(file, view), node);
-      const guarded = { changes, copies: new FolderCopies(file, asked), consent: consentTo(upgradeId, asked) };
-      const steps = new FileSteps(asked).of({
+      const guarded = { changes, copies: new FolderCopies(file, request), consent: consentTo(upgradeId, request) };
+      const steps = new FileSteps(request).of({
         id: 'upgrade',
         steps: upgrade.steps,
         nodes: [node],
         members,
         settings,
-        handsOver: led.length > 0,
+        handsOver: ledDatabases.length > 0,
       });
       return [
         ...steps.filter(isCheck),
         ...guardSteps('guard', guarded),
         commandsStep('install', `Install ${to} on ${node}`, [install(node)], { timeout: 300_000 }),
         ...steps.filter((step) => !isCheck(step)),
-        upgradedStep(asked, to),
+        upgradedStep(request, to),
       ];
     },
   };

@@ -13,22 +13,22 @@ import type { StepOf } from '../../steps/step.ts';
 import type { FileDatabase } from '../format/recipe-file.ts';
 import { works } from './members.ts';
 
-/** Milliseconds for a cluster to form. Some copy all data to a new member first. */
+/** How long a cluster may take to form. Some products first copy all data to a new member. */
 export const formTimeout = 180_000;
 
-/** Milliseconds for which a status line may be invalid, e.g. while its server starts. */
-const invalidTimeout = 15_000;
+/** How long a status line may be invalid before a wait fails, e.g. while its server starts. */
+const invalidStatusToleranceMs = 15_000;
 
-/** Milliseconds for which a server may keep crashing, e.g. because another one has not started yet. */
-const crashTimeout = 10_000;
+/** How long a server may keep crashing before a wait fails, e.g. because another one has not started yet. */
+const crashToleranceMs = 10_000;
 
-/** Milliseconds for which a member that was set up earlier may run beside a primary without replicating. */
-const reconnectTimeout = 30_000;
+/** How long a member that was set up earlier may run beside a primary without replicating before a wait fails. */
+const reconnectTimeoutMs = 30_000;
 
 /**
- * What is missing until a database takes writes, each of these nodes leads or follows in it, and their lists of members
- * agree. Null if nothing is.
- * @param gone nodes that none of them may list
+ * Describes what keeps a database from being fully formed, or returns null if nothing does. It is formed when it
+ * accepts writes, each of these nodes leads or follows in it, and their member lists agree.
+ * @param gone the removed nodes, which none of them may still list
  */
 export function missingIn(
   database: DatabaseView,
@@ -37,7 +37,7 @@ export function missingIn(
 ): string | null {
   const { short, traits } = database;
   for (const node of nodes) {
-    const why = whyNotWorking(database, node);
+    const why = explainNotWorking(database, node);
     if (why !== null) return `${short} on ${node}: ${why}`;
   }
   const { state, leaders, disagreement } = tallyOf(database);
@@ -49,13 +49,13 @@ export function missingIn(
     const lacking = nodes.filter((one) => !servers.some((server) => server.node === one && server.role === 'voter'));
     if (servers.length > 0 && lacking.length > 0)
       return `${short} on ${node} does not list ${listed(lacking)} as a voter`;
-    const left = gone.filter((one) => servers.some((server) => server.node === one));
-    if (left.length > 0) return `${short} on ${node} still lists ${listed(left)}`;
+    const stillListed = gone.filter((one) => servers.some((server) => server.node === one));
+    if (stillListed.length > 0) return `${short} on ${node} still lists ${listed(stillListed)}`;
   }
   return disagreement;
 }
 
-function whyNotWorking(database: DatabaseView, node: string): string | null {
+function explainNotWorking(database: DatabaseView, node: string): string | null {
   const replica = replicaOn(database, node);
   if (replica?.answers !== true) return replica?.status ?? 'no response yet';
   if (replica.kind === 'none') return 'not set up';
@@ -66,8 +66,8 @@ function whyNotWorking(database: DatabaseView, node: string): string | null {
 }
 
 /**
- * Waits until a node has the role that an action was to give it. Otherwise the next change would be planned with the
- * old one.
+ * The step that waits until a node has the role that an action was meant to give it. Otherwise the next change would be
+ * planned with the old role.
  */
 export function roleStep(database: FileDatabase, node: string, role: 'leader' | 'follower'): StepOf<'wait'> {
   return {
@@ -77,67 +77,73 @@ export function roleStep(database: FileDatabase, node: string, role: 'leader' | 
     node,
     timeout: formTimeout,
     unmet: ({ databases }) => {
-      const seen = databases.find(({ id }) => id === database.id);
-      const replica = replicaOn(seen, node);
-      if (seen === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
+      const current = databases.find(({ id }) => id === database.id);
+      const replica = replicaOn(current, node);
+      if (current === undefined || replica?.answers !== true) return replica?.status ?? 'no response yet';
       if (replica.leads !== (role === 'leader')) return `${node} is still ${replica.role ?? replica.kind}`;
-      return role === 'leader' ? null : whyNotWorking(seen, node);
+      return role === 'leader' ? null : explainNotWorking(current, node);
     },
     script: [],
   };
 }
 
 /**
- * The members that a change waits for: those that worked before it, and already met the condition of {@link missingIn}.
- * A member that was broken or held back on purpose might never meet it.
+ * Lists the members that a change waits for: those that were working before it, and already met the condition of
+ * {@link describeUnformedDatabase}. A member that was broken or held back on purpose might never meet it.
  */
 export function awaitedMembers(before: Pick<LabView, 'databases'> | null, databaseId: string): readonly string[] {
   const database = before?.databases.find(({ id }) => id === databaseId);
-  return database === undefined ? [] : workingNodes(database).filter((node) => whyNotWorking(database, node) === null);
+  return database === undefined
+    ? []
+    : workingNodes(database).filter((node) => explainNotWorking(database, node) === null);
 }
 
 /**
- * Ends a wait early if something lasts that waiting does not mend.
- * @returns a function for each view, with what is wrong in it or null. It throws LabError 'command/failed' once that
- *   has lasted `limit` milliseconds
+ * Creates a check that ends a wait early if a problem persists that waiting will not repair.
+ * @returns a function to call with each view's time and its problem, or null. It throws LabError 'command/failed' once
+ *   there has been a problem for `toleranceMs`
  */
-function failsAfter(
-  limit: number,
-): (at: Millis, wrong: { readonly message: string; readonly fix?: string } | null) => void {
-  let since: Millis | null = null;
-  return (at, wrong) => {
-    since = wrong === null ? null : (since ?? at);
-    if (wrong === null || at - (since ?? at) < limit) return;
-    since = null;
-    throw new LabError('command/failed', wrong.message, wrong.fix === undefined ? {} : { fix: wrong.fix });
+function createPersistenceCheck(
+  toleranceMs: number,
+): (at: Millis, problem: { readonly message: string; readonly fix?: string } | null) => void {
+  let firstSeenAt: Millis | null = null;
+  return (at, problem) => {
+    firstSeenAt = problem === null ? null : (firstSeenAt ?? at);
+    if (problem === null || at - (firstSeenAt ?? at) < toleranceMs) return;
+    firstSeenAt = null;
+    throw new LabError('command/failed', problem.message, problem.fix === undefined ? {} : { fix: problem.fix });
   };
 }
 
 /**
- * For each view of a wait: ends it with the cause if the server on one of these nodes keeps crashing.
- * @param alike other warnings that waiting does not end
+ * Creates a check to call with each view of a wait. It fails the wait, with the cause, if the server on one of these
+ * nodes keeps crashing.
+ * @param otherCodes further warnings that will not go away by waiting
  */
-export function crashWatch(nodes: readonly string[], alike: readonly WarningCode[] = []): (view: LabView) => void {
-  const codes = ['replica/crashing', ...alike];
-  const refuse = failsAfter(crashTimeout);
+export function crashWatch(nodes: readonly string[], otherCodes: readonly WarningCode[] = []): (view: LabView) => void {
+  const codes = ['replica/crashing', ...otherCodes];
+  const refuse = createPersistenceCheck(crashToleranceMs);
   return ({ at, warnings }) => {
-    const found = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
-    const logged = found?.quote === undefined ? '' : ` Its log: ${found.quote.text}`;
-    const advice = found?.fix === undefined || found.isCauseUnknown === true ? {} : { fix: found.fix };
-    refuse(at, found === undefined ? null : { message: `${found.message}${logged}`, ...advice });
+    const warning = warnings.find(({ code, node = '' }) => codes.includes(code) && nodes.includes(node));
+    const logged = warning?.quote === undefined ? '' : ` Its log: ${warning.quote.text}`;
+    const advice = warning?.fix === undefined || warning.isCauseUnknown === true ? {} : { fix: warning.fix };
+    refuse(at, warning === undefined ? null : { message: `${warning.message}${logged}`, ...advice });
   };
 }
 
-/** A status script that keeps printing an invalid line has a mistake, and no slow start. */
-function invalidStatus({ databases }: LabView, nodes: readonly string[]) {
+/**
+ * Finds a node whose status script prints an invalid line. If that persists, the script is faulty, and the server is
+ * not merely slow to start.
+ */
+function findInvalidStatus({ databases }: LabView, nodes: readonly string[]) {
   const invalid = databases
     .flatMap(({ replicas }) => replicas)
     .find(({ node, hasInvalidStatus }) => nodes.includes(node) && hasInvalidStatus === true);
   return invalid === undefined ? null : { message: `On ${invalid.node}, ${invalid.status}` };
 }
 
-/** A follower that runs beside a primary without replicating. */
-function notReplicating({ databases }: LabView, nodes: readonly string[]) {
+/** Finds a follower that runs beside a primary without replicating from it. */
+function findNonReplicatingFollower({ databases }: LabView, nodes: readonly string[]) {
   const [broken] = databases
     .filter((database) => tallyOf(database).leader !== null)
     .flatMap((database) =>
@@ -154,10 +160,10 @@ function notReplicating({ databases }: LabView, nodes: readonly string[]) {
 }
 
 /**
- * Waits until these nodes work in every database.
- * @param before the members that work in it are waited for, too
- * @param size of the cluster, for an exported script
- * @param old those of the nodes that the plan has not set up. They have their data, and only need to connect
+ * The step that waits until these nodes work in every database.
+ * @param before the view before the change. The members that worked in it are waited for too
+ * @param size the size of the cluster, for an exported script
+ * @param old those of the nodes that this plan has not set up. They have their data, and only need to reconnect
  */
 export function joinedStep(
   id: string,
@@ -169,7 +175,10 @@ export function joinedStep(
   }: { readonly before: LabView | null; readonly size: number; readonly old?: readonly string[] },
 ): StepOf<'wait'> {
   const [one, other] = nodes;
-  const [refuseInvalid, refuseBroken] = [failsAfter(invalidTimeout), failsAfter(reconnectTimeout)];
+  const [refuseInvalid, refuseBroken] = [
+    createPersistenceCheck(invalidStatusToleranceMs),
+    createPersistenceCheck(reconnectTimeoutMs),
+  ];
   const refuseCrashing = crashWatch(nodes);
   return {
     kind: 'wait',
@@ -178,9 +187,9 @@ export function joinedStep(
     timeout: formTimeout,
     unmet: (view) => {
       if (view.databases.length === 0) return 'no response yet';
-      refuseInvalid(view.at, invalidStatus(view, nodes));
+      refuseInvalid(view.at, findInvalidStatus(view, nodes));
       refuseCrashing(view);
-      refuseBroken(view.at, notReplicating(view, old));
+      refuseBroken(view.at, findNonReplicatingFollower(view, old));
       for (const database of view.databases) {
         const missing = missingIn(database, [...new Set([...nodes, ...awaitedMembers(before, database.id)])]);
         if (missing !== null) return missing;

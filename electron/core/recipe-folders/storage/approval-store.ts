@@ -16,15 +16,18 @@ const approval = v.looseObject({
   hash: recipeHash,
   name: v.string(),
   ...digests.entries,
-  /** Where it was read last. */
+  /** The folder from which the version was last read. */
   folder: v.optional(v.string()),
-  /** Its needs that reach the host, as far as the user has named them. */
+  /** The needs that weaken host isolation and that the user has explicitly allowed. */
   allowed: v.array(v.string()),
-  /** It is listed under its name. */
+  /** Set if this is the version that the user has added, and so is listed under the recipe's name. */
   added: v.optional(v.literal(true)),
-  /** The user has only seen the recipe.yaml that a lab carries, and there is no copy. */
+  /**
+   * Set if the user has seen only the recipe.yaml that a lab stores in its labels. There is then no copy of the files.
+   */
   partial: v.optional(v.literal(true)),
 });
+/** The user's approval of one version of a recipe folder. */
 export type Approval = v.InferOutput<typeof approval>;
 
 const trust = v.looseObject({
@@ -33,6 +36,7 @@ const trust = v.looseObject({
   needs: v.array(v.string()),
   allowed: v.array(v.string()),
 });
+/** A trusted folder: new versions in it need no approval as long as they keep the name and add no needs. */
 export type Trust = v.InferOutput<typeof trust>;
 
 const test = v.object({ hash: recipeHash, result: recipeTestResult });
@@ -41,17 +45,17 @@ const test = v.object({ hash: recipeHash, result: recipeTestResult });
 export interface Records {
   readonly approvals: readonly Approval[];
   readonly trusted: readonly Trust[];
-  /** Results of `recipe test` from released versions. */
+  /** The results of `quorate recipe test` that earlier releases stored here. */
   readonly tests: readonly v.InferOutput<typeof test>[];
 }
 
 const format = 1;
-/** Milliseconds to wait for another process, which can be writing the largest copy. */
-const lockLimit = 60_000;
+/** How long to wait for the lock of another process, which may be writing a recipe of the maximum size. */
+const lockTimeoutMs = 60_000;
 
 /**
- * What the user has approved, in the state folder: `recipes.json`, and the files of each version in a folder named by
- * its hash.
+ * Stores which recipe folders the user has approved, in the state folder: `recipes.json`, and a copy of each approved
+ * version's files in a folder named after its hash.
  */
 export class ApprovalStore {
   readonly #file: StateFile;
@@ -61,25 +65,29 @@ export class ApprovalStore {
     this.#file = new StateFile(join(folder, 'recipes.json'));
   }
 
-  /** As they are now, whichever process has written them. What cannot be read approves nothing. */
+  /** Returns the current records, whichever process has written them. An entry that cannot be read approves nothing. */
   records(): Records {
     const text = textAt(this.#file.path);
     if (this.#last?.text !== text) this.#last = { text, records: readRecords(text).records };
     return this.#last.records;
   }
 
-  /** Calls back after each change by any process. @returns a function that stops this */
+  /** Calls `onChange` after each change by any process. @returns a function that unsubscribes */
   watch(onChange: () => void): () => void {
     return this.#file.watch(onChange);
   }
 
-  /** Reads only recipe.yaml of a copy. Null if it is missing or changed. */
+  /** Reads only the recipe.yaml of a stored copy. Returns null if it is missing or does not match the hash. */
   carried({ hash, build, other }: Approval): Carried | null {
-    const all = recipeFileNames.map((name) => ({ build, other, text: textAt(join(this.folder, hash, name)) ?? '' }));
-    return all.find((one) => hashOf(one) === hash) ?? null;
+    const candidates = recipeFileNames.map((name) => ({
+      build,
+      other,
+      text: textAt(join(this.folder, hash, name)) ?? '',
+    }));
+    return candidates.find((one) => hashOf(one) === hash) ?? null;
   }
 
-  /** Null if the copy is missing or changed. */
+  /** Reads all files of a stored copy. Returns null if the copy is missing or does not match the hash. */
   files(hash: string): readonly TarFile[] | null {
     if (recipeFileNames.every((name) => textAt(join(this.folder, hash, name)) === null)) return null;
     const { files, problems } = readFolder(realpathSync.native(join(this.folder, hash)));
@@ -87,9 +95,10 @@ export class ApprovalStore {
   }
 
   /**
-   * Changes the records, and removes the copies that they no longer name. After a kill, a record never lacks its copy.
-   * @param copy is kept first
-   * @throws LabError 'input/invalid' if the state folder cannot be written, or that of `change`
+   * Updates the records, and removes the copies that they no longer refer to. Even if the process is killed, no record
+   * is left without its copy.
+   * @param copy the files of a version, which are stored before the records change
+   * @throws LabError 'input/invalid' if the state folder cannot be written, or the error of `change`
    */
   async change(
     change: (records: Records) => Records,
@@ -98,18 +107,18 @@ export class ApprovalStore {
     const work = async () => {
       if (copy !== undefined && this.files(copy.hash) === null)
         await writeFolder(join(this.folder, copy.hash), join(this.folder, 'next'), copy.files);
-      let named: readonly string[] | null = null;
+      let referencedHashes: readonly string[] | null = null;
       await this.#file.change((text) => {
         const { records, state } = readRecords(text);
         if (state === 'newer') throw new Error('a newer version of Quorate has written recipes.json');
         const next = change(records);
-        named = next.approvals.map(({ hash }) => hash);
+        referencedHashes = next.approvals.map(({ hash }) => hash);
         return { text: `${JSON.stringify({ format, ...next }, null, 2)}\n`, isDamaged: state === 'damaged' };
       });
-      await this.#removeOthers(named ?? []);
+      await this.#removeOthers(referencedHashes ?? []);
     };
-    const tooLong = () => new Error(`another process has been writing there for ${lockLimit / 1000} s`);
-    await withProcessLock(this.folder, work, { limit: lockLimit, tooLong }).catch((cause: Error) => {
+    const tooLong = () => new Error(`another process has been writing there for ${lockTimeoutMs / 1000} s`);
+    await withProcessLock(this.folder, work, { limit: lockTimeoutMs, tooLong }).catch((cause: Error) => {
       if (cause instanceof LabError) throw cause;
       throw new LabError('input/invalid', `Recipes cannot be kept in ${this.folder}: ${cause.message}.`, { cause });
     });
@@ -122,7 +131,10 @@ export class ApprovalStore {
   }
 }
 
-/** Keeps the entries that can be read. */
+/**
+ * Parses `recipes.json`, keeping the entries that are valid. `state` tells whether any were dropped, or a newer Quorate
+ * wrote the file.
+ */
 function readRecords(text: string | null): { readonly records: Records; readonly state: 'good' | 'damaged' | 'newer' } {
   const none = { approvals: [], trusted: [], tests: [] };
   if (text === null) return { records: none, state: 'good' };
@@ -137,8 +149,8 @@ function readRecords(text: string | null): { readonly records: Records; readonly
     trusted: value.trusted.filter((one) => v.is(trust, one)),
     tests: value.tests.filter((one) => v.is(test, one)),
   };
-  const isWhole = (['approvals', 'trusted', 'tests'] as const).every(
+  const isIntact = (['approvals', 'trusted', 'tests'] as const).every(
     (key) => records[key].length === value[key].length,
   );
-  return { records, state: isWhole ? 'good' : 'damaged' };
+  return { records, state: isIntact ? 'good' : 'damaged' };
 }

@@ -13,52 +13,61 @@ import { withApproval, withoutRecipe } from './records.ts';
 import { readCarried } from './version.ts';
 import type { Versions } from './versions.ts';
 
-/** What a version may do. */
+/** What the user's approvals allow a version of a recipe folder to do. */
 export interface Granted {
-  /** `nodes`: only create nodes from an image that exists, since the user has seen no Dockerfile. */
+  /**
+   * The extent of the approval. `nodes` allows only creating nodes from an existing image, since the user has not seen
+   * the Dockerfile.
+   */
   readonly may: 'nothing' | 'nodes' | 'all';
-  /** The needs that reach the host, as far as the user has named them. */
+  /** The needs that weaken host isolation and that the user has explicitly allowed. */
   readonly allowed: readonly string[];
-  /** Its record lacks the folder in which it is now: it is new in a trusted folder, or was moved. */
+  /**
+   * Whether the stored record does not name the version's current folder, because it is new in a trusted folder or was
+   * moved.
+   */
   readonly isUnrecorded?: boolean;
 }
 
-const needsOf = ({ file }: Version) => file.needs.map(({ need }) => need);
+const listNeeds = ({ file }: Version) => file.needs.map(({ need }) => need);
 
-/** Decides which versions of recipes may run. */
+/**
+ * Decides which versions of recipe folders may run. A folder contains untrusted code, so it needs the user's approval,
+ * unless it is shipped with Quorate or is in a folder that the user trusts.
+ */
 export class Approvals {
   constructor(private readonly versions: Versions) {}
 
   of(version: Version): Granted {
-    const needs = needsOf(version);
+    const needs = listNeeds(version);
     if (this.versions.isShipped(version)) return { may: 'all', allowed: needs };
     const { approvals, trusted } = this.versions.kept.records();
-    const own = approvals.find(({ hash }) => hash === version.hash);
+    const approval = approvals.find(({ hash }) => hash === version.hash);
     const trust = trusted.find(
       (one) =>
         one.folder === this.versions.seenIn(version) &&
         one.name === version.file.name &&
         needs.every((need) => one.needs.includes(need)),
     );
-    const allowed = [...(own?.allowed ?? []), ...(trust?.allowed ?? [])];
-    const isMoved = (this.versions.seenIn(version) ?? own?.folder) !== own?.folder;
-    if (own !== undefined && own.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
+    const allowed = [...(approval?.allowed ?? []), ...(trust?.allowed ?? [])];
+    const isMoved = (this.versions.seenIn(version) ?? approval?.folder) !== approval?.folder;
+    if (approval !== undefined && approval.partial !== true) return { may: 'all', allowed, isUnrecorded: isMoved };
     if (trust !== undefined) return { may: 'all', allowed, isUnrecorded: true };
-    return { may: own === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
+    return { may: approval === undefined || this.versions.wasRead(version) ? 'nothing' : 'nodes', allowed };
   }
 
-  /** Keeps the approval and a copy of the files. @throws LabError 'input/invalid' */
+  /** Stores the user's approval of a version, and a copy of its files. @throws LabError 'input/invalid' */
   async approve(version: Version, { add, trustFolder, allow = [] }: Omit<RecipeApproval, 'hash'>): Promise<void> {
     const { hash, carried, file } = version;
     const refuse = (field: string, message: string, fix: string) =>
       new LabError('input/invalid', message, { field, fix });
-    const overHost: readonly string[] = needsOf(version).filter(reachesHost);
-    const stray = allow.find((need) => !overHost.includes(need));
-    if (stray !== undefined)
+    const hostNeeds: readonly string[] = listNeeds(version).filter(reachesHost);
+    const unknownNeed = allow.find((need) => !hostNeeds.includes(need));
+    if (unknownNeed !== undefined)
       throw refuse(
         'allow',
-        `${file.name} has no need "${stray}" that has to be allowed.`,
-        overHost.length === 0 ? 'Leave it out.' : `It has ${listed(overHost)}.`,
+        `${file.name} has no need "${unknownNeed}" that has to be allowed.`,
+        hostNeeds.length === 0 ? 'Leave it out.' : `It has ${listed(hostNeeds)}.`,
       );
     if (
       add === true &&
@@ -84,7 +93,7 @@ export class Approvals {
         `The files of this version of ${file.name} have changed or are gone.`,
         'Open its folder again.',
       );
-    const allowed = [...new Set([...this.of(version).allowed, ...allow])].filter((need) => overHost.includes(need));
+    const allowed = [...new Set([...this.of(version).allowed, ...allow])].filter((need) => hostNeeds.includes(need));
     const approval = {
       hash,
       name: file.name,
@@ -97,7 +106,7 @@ export class Approvals {
     };
     const trust =
       trustFolder === true && folder !== undefined
-        ? { folder, name: file.name, needs: needsOf(version), allowed }
+        ? { folder, name: file.name, needs: listNeeds(version), allowed }
         : undefined;
     await this.versions.kept.change(
       (records) => withApproval(records, approval, trust),
@@ -105,7 +114,7 @@ export class Approvals {
     );
   }
 
-  /** Ends all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
+  /** Revokes all approvals of a recipe. @throws LabError 'input/unknown' if it has none */
   async remove(name: string): Promise<void> {
     await this.versions.kept.change((records) => {
       const names = [...new Set([...records.approvals, ...records.trusted].map((one) => one.name))];
@@ -117,17 +126,21 @@ export class Approvals {
     });
   }
 
-  /** See `RecipeFolders.refuseUnapproved`. */
+  /**
+   * Refuses to create these nodes unless their recipe version and its privileges are approved; see
+   * `RecipeFolders.refuseUnapproved`.
+   */
   async refuseUnapproved(request: LabRequest, nodes: readonly NodeSpec[], carriers: Carriers): Promise<void> {
     const hash = request.recipeVersion ?? '';
-    // The user has approved it for the deploy. That holds for as long as the lab or one of its snapshots exists.
+    // In the user's own lab, the approval given for the deploy holds for as long as the lab or one of its snapshots
+    // exists.
     const isOwnLab = carriers.some(
       ({ labels }) => labels[label.owner] === currentOwner() && readCarried(labels[label.recipeFile], hash) !== null,
     );
     if (isOwnLab) return;
     const version = this.versions.ofLab(request.recipe, hash, carriers);
     const { may, allowed, isUnrecorded } = this.of(version);
-    if (may === 'nothing') throw unapproved(version);
+    if (may === 'nothing') throw unapprovedError(version);
     const isVirtual = (node: NodeSpec) => hasMachines(request) && (request.on === 'vm' || node.vm === true);
     const needs = nodes.flatMap((node) => (isVirtual(node) ? [] : node.needs));
     const missing = [...new Set(needs)].filter((need) => reachesHost(need) && !allowed.includes(need));
@@ -141,20 +154,22 @@ export class Approvals {
           recipeVersion: hash,
         },
       );
-    // The build needs a copy, since the folder can change before it begins. And the lab tells when that folder changes.
+    // Record it now. The build needs a copy, since the folder can change before it begins, and the lab needs the
+    // folder's path to report later changes.
     if (isUnrecorded) await this.approve(version, {});
   }
 
   /**
-   * The files of a shipped or approved version with this image. No others are ever built.
+   * Returns the files from which to build the image with this digest. Only those of a shipped or approved version are
+   * ever built.
    * @throws LabError 'image/unavailable'
    */
   filesToBuild(name: string, build: string): readonly TarFile[] {
     const { kept } = this.versions;
     const shipped = this.versions.shipped(name);
-    const copies = kept.records().approvals.filter((one) => one.build === build && one.partial !== true);
+    const matchingApprovals = kept.records().approvals.filter((one) => one.build === build && one.partial !== true);
     let files = shipped?.carried.build === build ? this.versions.files(shipped) : null;
-    for (const { hash } of copies) {
+    for (const { hash } of matchingApprovals) {
       const version = this.versions.byHash(hash);
       files ??= version === undefined ? null : this.versions.files(version);
     }
@@ -169,7 +184,7 @@ export class Approvals {
   }
 }
 
-const unapproved = ({ hash, file }: Version) =>
+const unapprovedError = ({ hash, file }: Version) =>
   new LabError('input/unapproved', `You have not approved version ${shortHash(hash)} of the recipe ${file.name}.`, {
     field: 'recipe',
     fix: 'Nothing of it has run. Add its folder, which first shows what it does.',

@@ -11,7 +11,10 @@ import { readRecipeCached } from './read-cached.ts';
 import { imageName } from './recipe-images.ts';
 import { carriedOf, hashOf, type Carried } from './version.ts';
 
-/** One version of a recipe that has no mistakes. */
+/**
+ * One valid version of a recipe folder: its hash, the manifest that labs store, the parsed file, and the `Recipe` made
+ * from it.
+ */
 export interface Version {
   readonly hash: string;
   readonly carried: Carried;
@@ -19,17 +22,21 @@ export interface Version {
   readonly recipe: Recipe;
 }
 
+/** The result of compiling a recipe folder. */
 export interface Compiled {
-  /** Null if there are problems. */
+  /** The version, or null if there are problems. */
   readonly version: Version | null;
   readonly problems: readonly FolderProblem[];
   readonly warnings: readonly FolderProblem[];
 }
 
-/** Reads a recipe.yaml. Only new versions get all checks, so that a stricter one never breaks a lab. */
+/**
+ * A function that reads a recipe.yaml. Only new versions get the full checks, so that a stricter check never breaks an
+ * existing lab.
+ */
 export type ReadText = (text: string) => Omit<ReadRecipe, 'placeIn'>;
 
-/** Makes a recipe of the text of a recipe.yaml. */
+/** Compiles the text of a recipe.yaml into a recipe whose deploy stores the manifest in the lab's labels. */
 export function compile(carried: Carried, readText: ReadText = readRecipeCached, fileName = 'recipe.yaml'): Compiled {
   const read = readText(carried.text);
   const [problems = [], warnings = []] = [read.problems, read.warnings].map((all) =>
@@ -37,22 +44,24 @@ export function compile(carried: Carried, readText: ReadText = readRecipeCached,
   );
   if (read.recipe === null) return { version: null, problems, warnings };
   const hash = hashOf(carried);
-  const plain = toRecipe(read.recipe, { image: imageName(read.recipe.name, carried.build) });
-  const deploy: Recipe['deploy'] = (lab) => plain.deploy(lab).map((step) => withLabel(step, carried));
-  const recipe = { ...plain, version: hash, deploy };
+  const baseRecipe = toRecipe(read.recipe, { image: imageName(read.recipe.name, carried.build) });
+  const deploy: Recipe['deploy'] = (lab) => baseRecipe.deploy(lab).map((step) => withLabel(step, carried));
+  const recipe = { ...baseRecipe, version: hash, deploy };
   return { version: { hash, carried, file: read.recipe, recipe }, problems, warnings };
 }
 
-/** The same for all files of a folder, with everything that is wrong with them. */
+/** Compiles a whole recipe folder, and reports all problems of its recipe.yaml, Dockerfile and other files. */
 export function compileFolder({ files, problems }: FolderFiles, readText?: ReadText): Compiled {
-  const [own, second] = files.filter(({ path }) => isRecipeFile(path));
+  const [recipeFile, duplicate] = files.filter(({ path }) => isRecipeFile(path));
   const dockerfile = files.find(({ path }) => path === 'Dockerfile');
-  // A file that was refused is missing here, too.
+  // A file that was rejected is missing here too, so report a missing file only if there are no other problems.
   const missing = (file: string, fix?: string) => (problems.length > 0 ? [] : [problemIn(file, 'It is missing.', fix)]);
-  const read = own === undefined ? null : compile(carriedOf(files), readText, own.path);
-  const all = [
+  const read = recipeFile === undefined ? null : compile(carriedOf(files), readText, recipeFile.path);
+  const allProblems = [
     ...(read?.problems ?? missing('recipe.yaml')),
-    ...(second === undefined ? [] : [problemIn(second.path, `The folder also has ${own?.path}.`, 'Remove one.')]),
+    ...(duplicate === undefined
+      ? []
+      : [problemIn(duplicate.path, `The folder also has ${recipeFile?.path}.`, 'Remove one.')]),
     ...(dockerfile === undefined
       ? missing('Dockerfile', 'The smallest has one line: `FROM quorate/node`.')
       : checkDockerfile(textOf(dockerfile.content) ?? '')),
@@ -69,12 +78,19 @@ export function compileFolder({ files, problems }: FolderFiles, readText?: ReadT
       : []),
     ...problems,
   ];
-  return { version: all.length > 0 ? null : (read?.version ?? null), problems: all, warnings: read?.warnings ?? [] };
+  return {
+    version: allProblems.length > 0 ? null : (read?.version ?? null),
+    problems: allProblems,
+    warnings: read?.warnings ?? [],
+  };
 }
 
-/** Only networks carry the recipe: they are created first, and stay while nodes come and go. */
+/**
+ * Adds the manifest as a label to the networks that a step creates. Only networks store it: they are created first, and
+ * stay while nodes come and go.
+ */
 function withLabel(step: Step, carried: Carried): Step {
   if (step.kind !== 'networks') return step;
-  const own = { [label.recipeFile]: JSON.stringify(carried) };
-  return { ...step, networks: step.networks.map((one) => ({ ...one, labels: { ...one.labels, ...own } })) };
+  const manifestLabel = { [label.recipeFile]: JSON.stringify(carried) };
+  return { ...step, networks: step.networks.map((one) => ({ ...one, labels: { ...one.labels, ...manifestLabel } })) };
 }

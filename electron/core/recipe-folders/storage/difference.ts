@@ -1,25 +1,32 @@
-/** Lines that are shown before and after a change. */
-const around = 2;
+/** The number of unchanged lines shown before and after a change. */
+const contextLines = 2;
 /**
- * Most pairs of lines that are compared. Above it, all lines between the first and the last change count as changed.
+ * The maximum number of line pairs to compare. Beyond it, all lines between the first and the last change count as
+ * changed.
  */
-const mostPairs = 4_000_000;
+const maxLinePairs = 4_000_000;
 
-/** The changed lines of a text, in the form of `ReviewedFile.difference`. */
+/**
+ * Computes a line diff of two texts with context, in the form of `ReviewedFile.difference`, for the review of a changed
+ * recipe.
+ */
 export function differenceOf(before: string, after: string): readonly string[] {
   const marked = markLines(before.split('\n'), after.split('\n'));
   const isShown = (index: number) =>
-    marked.slice(Math.max(0, index - around), index + around + 1).some((line) => !line.startsWith(' '));
+    marked.slice(Math.max(0, index - contextLines), index + contextLines + 1).some((line) => !line.startsWith(' '));
   const shown: string[] = [];
-  let number = 1;
+  let lineNumber = 1;
   for (const [index, line] of marked.entries()) {
-    if (isShown(index)) shown.push(...(index > 0 && isShown(index - 1) ? [] : [`@ line ${number}`]), line);
-    if (!line.startsWith('-')) number++;
+    if (isShown(index)) shown.push(...(index > 0 && isShown(index - 1) ? [] : [`@ line ${lineNumber}`]), line);
+    if (!line.startsWith('-')) lineNumber++;
   }
   return shown;
 }
 
-/** All lines of both texts. Those of their longest common subsequence begin with a space. */
+/**
+ * Returns all lines of both texts, prefixed with `-` if removed, `+` if added, and a space if they are in the longest
+ * common subsequence.
+ */
 function markLines(old: readonly string[], next: readonly string[]): readonly string[] {
   const shorter = Math.min(old.length, next.length);
   let [head, tail] = [0, 0];
@@ -27,13 +34,13 @@ function markLines(old: readonly string[], next: readonly string[]): readonly st
   while (head + tail < shorter && old.at(-1 - tail) === next.at(-1 - tail)) tail++;
   const [a, b] = [old.slice(head, old.length - tail), next.slice(head, next.length - tail)];
   const mark = (sign: string, lines: readonly string[]) => lines.map((line) => sign + line);
-  const middle = a.length * b.length > mostPairs ? [...mark('-', a), ...mark('+', b)] : align(a, b);
+  const middle = a.length * b.length > maxLinePairs ? [...mark('-', a), ...mark('+', b)] : align(a, b);
   return [...mark(' ', old.slice(0, head)), ...middle, ...mark(' ', old.slice(old.length - tail))];
 }
 
 function align(a: readonly string[], b: readonly string[]): readonly string[] {
   const table = new Uint16Array((a.length + 1) * (b.length + 1));
-  /** How many lines the rests from these two have in common. */
+  /** The length of the longest common subsequence of `a` from line `i` and `b` from line `j`. */
   const common = (i: number, j: number) => table[i * (b.length + 1) + j] ?? 0;
   for (let i = a.length - 1; i >= 0; i--)
     for (let j = b.length - 1; j >= 0; j--)

@@ -2,53 +2,55 @@ import type { FolderProblem } from '../../../../shared/model/recipe-folder.ts';
 import { largestRecipeFile } from '../format/recipe-file.ts';
 import { problemIn } from './folder-files.ts';
 
-/** The image that the nodes of all recipes are based on: a folder of `resources/images`. */
+/** The base image of the nodes of all recipe folders. It is the name of a folder in `resources/images`. */
 export const parentImage = 'node';
 
 const parentName = `quorate/${parentImage}`;
 const fromParent = new RegExp(`^([ \\t]*FROM[ \\t]+)${parentName}(?=[ \\t]+AS[ \\t]+[\\w.-]+[ \\t]*$|[ \\t]*$)`, 'gim');
 
 interface Instruction {
-  /** In capitals. */
+  /** The instruction's keyword, in capitals. */
   readonly word: string;
-  /** With its continued lines. */
+  /** The instruction's arguments, including continued lines. */
   readonly rest: string;
   readonly line: number;
 }
 
 type Refusal = readonly [message: string, fix: string];
 
-/** The Dockerfile with the tag that its parent has in the engine. */
+/** Returns the Dockerfile with `FROM quorate/node` replaced by the tag that the base image has in the engine. */
 export const withParent = (text: string, tag: string): string => text.replaceAll(fromParent, `$1${tag}`);
 
 const versionLine = /^([ \t]*ARG[ \t]+VERSION=)current(?=[ \t\r]*$)/gm;
 
-/** Whether it can build the older image of `upgrade`. */
+/**
+ * Whether the Dockerfile has the line `ARG VERSION=current`, which is needed to build the older image for `upgrade`.
+ */
 export const hasVersionLine = (text: string): boolean => text.search(versionLine) !== -1;
 
-/** The Dockerfile of the older image, or of the usual one. */
+/** Returns the Dockerfile for the older image (`VERSION=previous`) if `isPrevious`, otherwise unchanged. */
 export const inVersion = (text: string, isPrevious: boolean): string =>
   isPrevious ? text.replaceAll(versionLine, '$1previous') : text;
 
 /**
- * Everything in a Dockerfile that Quorate does not build, or that would break its nodes. Earlier stages can begin with
- * any image.
+ * Lists everything in a recipe's Dockerfile that Quorate refuses to build, or that would break its nodes. Only the last
+ * stage must be based on Quorate's node image.
  */
 export function checkDockerfile(text: string): readonly FolderProblem[] {
-  // All of it is shown before an approval.
+  // The size is limited because the whole Dockerfile is shown before an approval.
   if (Buffer.byteLength(text) > largestRecipeFile)
     return [
       problemIn('Dockerfile', `It has more than ${largestRecipeFile / 1024} KiB.`, 'Move long commands to scripts.'),
     ];
   const lines = text.split('\n');
-  const all = instructionsOf(lines);
-  const from = all.findLast(({ word }) => word === 'FROM');
-  const last = all.filter(({ line }) => line > (from?.line ?? 0));
-  const user = last.findLast(({ word }) => word === 'USER');
+  const instructions = parseInstructions(lines);
+  const from = instructions.findLast(({ word }) => word === 'FROM');
+  const lastStage = instructions.filter(({ line }) => line > (from?.line ?? 0));
+  const user = lastStage.findLast(({ word }) => word === 'USER');
   const refusals: (readonly [number, Refusal | null])[] = [
     ...lines.map((line, index) => [index + 1, refuseComment(line)] as const),
-    ...all.map((one) => [one.line, refuseAnywhere(one)] as const),
-    ...last.map((one) => [one.line, refuseInNodes(one)] as const),
+    ...instructions.map((one) => [one.line, refuseAnywhere(one)] as const),
+    ...lastStage.map((one) => [one.line, refuseInLastStage(one)] as const),
   ];
   if (from === undefined || lines[from.line - 1]?.match(fromParent) === null)
     refusals.push([from?.line ?? 1, [`The image must be based on ${parentName}.`, `Write \`FROM ${parentName}\`.`]]);
@@ -59,16 +61,16 @@ export function checkDockerfile(text: string): readonly FolderProblem[] {
     .toSorted((a, b) => a.line - b.line);
 }
 
-/** As builders read it: comments and empty lines do not end a continued line. */
-function instructionsOf(lines: readonly string[]): readonly Instruction[] {
+/** Splits a Dockerfile into instructions as builders do: comments and empty lines do not end a continued line. */
+function parseInstructions(lines: readonly string[]): readonly Instruction[] {
   const joined: { text: string; line: number }[] = [];
-  let open: { text: string; line: number } | undefined;
+  let current: { text: string; line: number } | undefined;
   for (const [index, text] of lines.entries()) {
     if (/^\s*(#|$)/.test(text)) continue;
-    if (open === undefined) joined.push((open = { text: '', line: index + 1 }));
+    if (current === undefined) joined.push((current = { text: '', line: index + 1 }));
     const continues = /\\[ \t]*$/.test(text);
-    open.text += continues ? text.trimEnd().slice(0, -1) : text;
-    if (!continues) open = undefined;
+    current.text += continues ? text.trimEnd().slice(0, -1) : text;
+    if (!continues) current = undefined;
   }
   return joined.map(({ text, line }) => {
     const [, word = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
@@ -79,11 +81,14 @@ function instructionsOf(lines: readonly string[]): readonly Instruction[] {
 function refuseComment(line: string): Refusal | null {
   if (/^# with \.\./.test(line)) return ['A recipe cannot use files outside its folder.', 'Copy them into it.'];
   if (/^\s*#\s*escape\s*=/i.test(line)) return ['Lines can only be continued with `\\`.', 'Remove this line.'];
-  // Builders take these for spaces or line ends, and the review would not.
+  // Builders treat these characters as spaces or line ends, but the review would not show them as such.
   return /[\v\f\u0085\u2028\u2029]/.test(line) ? ['This line has a control character.', 'Remove it.'] : null;
 }
 
-/** The builders of Docker and Podman differ in these, and Podman's could reach the host with them. */
+/**
+ * Refuses the instructions that no stage may have. The builders of Docker and Podman handle them differently, and with
+ * Podman's they could reach the host.
+ */
 function refuseAnywhere({ word, rest }: Instruction): Refusal | null {
   if (word === 'ONBUILD') return ['ONBUILD is not supported.', 'Write the instruction in the stage that needs it.'];
   if (word === 'RUN' && rest.startsWith('--'))
@@ -93,7 +98,8 @@ function refuseAnywhere({ word, rest }: Instruction): Refusal | null {
   return null;
 }
 
-function refuseInNodes({ word, rest }: Instruction): Refusal | null {
+/** Refuses the instructions that the last stage, which becomes the node image, must not have. */
+function refuseInLastStage({ word, rest }: Instruction): Refusal | null {
   if (word === 'VOLUME') return ['Snapshots would miss the data in a VOLUME.', 'Remove this line.'];
   if (word === 'CMD' || word === 'ENTRYPOINT')
     return [`${word} would replace the supervisor of the node.`, 'List the program under `services` in recipe.yaml.'];

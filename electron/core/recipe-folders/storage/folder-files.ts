@@ -18,17 +18,22 @@ import { decodeText } from '../../../lib/files/decode-text.ts';
 import type { TarFile } from '../../../lib/tar.ts';
 import { recipeFileNames } from '../format/recipe-file.ts';
 
-/** The files of a recipe as they are hashed, shown, kept and built: the same on every system, sorted by path. */
+/**
+ * The files of a recipe folder as they are hashed, shown, stored and built: normalised to be the same on every system,
+ * and sorted by path.
+ */
 export interface FolderFiles {
   readonly files: readonly TarFile[];
   readonly problems: readonly FolderProblem[];
 }
 
-/** Deepest folder in a recipe. */
-const deepest = 16;
+/** The maximum depth of a path in a recipe folder. */
+const maxDepth = 16;
 
+/** Whether a path within a recipe folder is its recipe.yaml. */
 export const isRecipeFile = (path: string): boolean => recipeFileNames.some((name) => name === path);
 
+/** Creates a problem that concerns a whole file, not a position in it. */
 export const problemIn = (file: string, message: string, fix?: string): FolderProblem => ({
   file: printable(file).replaceAll('\n', '\\n'),
   line: 1,
@@ -38,7 +43,7 @@ export const problemIn = (file: string, message: string, fix?: string): FolderPr
 });
 
 /**
- * The real path of a recipe's folder.
+ * Resolves the real path of a recipe's folder.
  * @param path the folder, or its recipe.yaml
  * @throws LabError 'input/invalid' if it is neither
  */
@@ -50,38 +55,44 @@ export function recipeFolder(path: string): string {
     const isFolder = statSync(path).isDirectory();
     if (!isFolder && !isRecipeFile(basename(path))) throw refuse('it is no folder');
     const folder = realpathSync.native(isFolder ? path : dirname(path));
-    // Before anything else is read, since this can be any folder.
+    // Check this before reading anything else, since the path could be any folder.
     if (!readdirSync(folder).some(isRecipeFile)) throw refuse('it has no recipe.yaml');
     return folder;
   } catch (error) {
-    throw error instanceof LabError ? error : refuse(reasonOf(error), 'Check the path.');
+    throw error instanceof LabError ? error : refuse(describeFileError(error), 'Check the path.');
   }
 }
 
-/** Reads only regular files within the folder, and stops at the limits. @param folder its real path */
+/**
+ * Reads the files of a recipe folder. It reads only regular files inside the folder, and stops at the size limits.
+ * @param folder the folder's real path
+ */
 export function readFolder(folder: string): FolderFiles {
-  const found = new Collected();
+  const collector = new FileCollector();
   const walk = (below: readonly string[]) => {
     for (const entry of readdirSync(join(folder, ...below), { withFileTypes: true })) {
       const parts = [...below, entry.name];
-      if (isLeftOut(entry.name) || !found.takes(parts)) continue;
+      if (isLeftOut(entry.name) || !collector.takes(parts)) continue;
       try {
         if (entry.isDirectory()) walk(parts);
-        else found.add(parts.join('/'), readWithin(folder, parts, found.bytesLeft));
+        else collector.add(parts.join('/'), readWithin(folder, parts, collector.bytesLeft));
       } catch (error) {
-        found.refuse(parts.join('/'), `It cannot be part of a recipe: ${reasonOf(error)}.`);
+        collector.refuse(parts.join('/'), `It cannot be part of a recipe: ${describeFileError(error)}.`);
       }
     }
   };
   try {
     walk([]);
   } catch (error) {
-    found.refuse('.', `The folder cannot be read: ${reasonOf(error)}.`);
+    collector.refuse('.', `The folder cannot be read: ${describeFileError(error)}.`);
   }
-  return found.all();
+  return collector.all();
 }
 
-/** A text that changes with the files of a recipe, without reading them. Null if its recipe.yaml is gone. */
+/**
+ * Returns a fingerprint that changes whenever the files of a recipe folder do, without reading their contents. Returns
+ * null if its recipe.yaml is gone.
+ */
 export function stampOf(folder: string): string | null {
   const stamps: string[] = [];
   const walk = (path: string) => {
@@ -98,29 +109,33 @@ export function stampOf(folder: string): string | null {
     walk(folder);
   } catch (error) {
     if (stamps.length === 0) return null;
-    stamps.push(reasonOf(error));
+    stamps.push(describeFileError(error));
   }
   return stamps.join('\n');
 }
 
-/** The same as {@link readFolder} for files that a browser has sent. */
+/** Like {@link readRecipeFolder}, for files that a browser has uploaded. */
 export function readUpload(files: readonly { readonly path: string; readonly base64: string }[]): FolderFiles {
-  const found = new Collected();
+  const collector = new FileCollector();
   for (const { path, base64 } of files) {
     const parts = path.split('/');
-    if (parts.some((part) => ['', '.', '..'].includes(part))) found.refuse(path, 'This is no path within the folder.');
-    else if (!parts.some(isLeftOut) && found.takes(parts)) found.add(path, Buffer.from(base64, 'base64'));
+    if (parts.some((part) => ['', '.', '..'].includes(part)))
+      collector.refuse(path, 'This is no path within the folder.');
+    else if (!parts.some(isLeftOut) && collector.takes(parts)) collector.add(path, Buffer.from(base64, 'base64'));
   }
-  return found.all();
+  return collector.all();
 }
 
-/** The text of a file. Null if it is binary, or not in UTF-8. */
+/** Decodes a file as text. Returns null if it is binary, or not UTF-8. */
 export function textOf(content: Uint8Array): string | null {
   return content.includes(0) || !isUtf8(content) ? null : Buffer.from(content).toString();
 }
 
-/** Null if it has more than `most` bytes. */
-function readWithin(folder: string, parts: readonly string[], most: number): Buffer | null {
+/**
+ * Reads a regular file, and throws if links lead outside the folder or to a hidden file. Returns null if it is larger
+ * than `maxBytes`.
+ */
+function readWithin(folder: string, parts: readonly string[], maxBytes: number): Buffer | null {
   const real = realpathSync.native(join(folder, ...parts));
   const within = relative(folder, real);
   if (isAbsolute(within) || within.split(sep)[0] === '..') throw new Error('it is a link that leaves the folder');
@@ -130,12 +145,13 @@ function readWithin(folder: string, parts: readonly string[], most: number): Buf
     if (!stats.isFile()) throw new Error('it is a pipe, a socket or a device');
   };
   refuseOthers(statSync(real));
-  // It can be replaced after the checks, and opening a pipe would wait for ever.
+  // The file could be replaced after the checks, and opening a pipe would block forever, so open it non-blocking and
+  // check again.
   const file = openSync(real, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     const stats = fstatSync(file);
     refuseOthers(stats);
-    if (stats.size > most) return null;
+    if (stats.size > maxBytes) return null;
     const content = Buffer.alloc(stats.size);
     for (let filled = 0; filled < content.length;) {
       const count = readSync(file, content, filled, content.length - filled, null);
@@ -148,15 +164,15 @@ function readWithin(folder: string, parts: readonly string[], most: number): Buf
   }
 }
 
-function reasonOf(error: unknown): string {
+function describeFileError(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
   if (code === 'ENOENT' || code === 'ENOTDIR') return 'it does not exist, or is a link to nothing';
   if (code === 'ELOOP') return 'it is a link to itself';
   return code === 'EACCES' || code === 'EPERM' ? 'you do not have permission to read it' : message;
 }
 
-/** Applies the rules for names and sizes. */
-class Collected {
+/** Collects the files of a recipe, and enforces the rules for their names, number and size. */
+class FileCollector {
   bytesLeft: number = folderLimits.bytes;
   readonly #files: TarFile[] = [];
   readonly #problems: FolderProblem[] = [];
@@ -167,13 +183,13 @@ class Collected {
     this.#problems.push(problemIn(path, message, fix));
   }
 
-  /** Whether a file or folder with this path is read. */
+  /** Whether a file or folder with this path is to be read. If not, the reason is recorded as a problem. */
   takes(parts: readonly string[]): boolean {
     if (this.#isFull) return false;
     const path = parts.join('/');
-    if (++this.#entries > folderLimits.files) this.#full(path, `${folderLimits.files} files and folders`);
-    else if (parts.length > deepest) this.refuse(path, `A recipe can have at most ${deepest} levels of folders.`);
-    // Quorate's copy must have the same names on every system.
+    if (++this.#entries > folderLimits.files) this.#refuseOverLimit(path, `${folderLimits.files} files and folders`);
+    else if (parts.length > maxDepth) this.refuse(path, `A recipe can have at most ${maxDepth} levels of folders.`);
+    // Quorate's copy must have the same names on every system, so refuse the characters that Windows forbids.
     else if (/[\p{Cc}\p{Cf}\\:*?"<>|]/u.test(path))
       this.refuse(path, 'Its name has a control character or one of \\ : * ? " < > |.', 'Rename it.');
     else return true;
@@ -181,15 +197,16 @@ class Collected {
   }
 
   add(path: string, bytes: Uint8Array | null): void {
-    if (bytes === null || bytes.length > this.bytesLeft) return this.#full(path, `${folderLimits.bytes / 2 ** 20} MiB`);
+    if (bytes === null || bytes.length > this.bytesLeft)
+      return this.#refuseOverLimit(path, `${folderLimits.bytes / 2 ** 20} MiB`);
     this.bytesLeft -= bytes.length;
     try {
-      const content = plain(path, bytes);
-      // By the content, since a checkout, an archive or a browser can lose the mode.
+      const content = normaliseText(path, bytes);
+      // Detect executables by their content, since a checkout, an archive or a browser can lose the mode.
       const isProgram = /^(#!|\x7fELF)/.test(Buffer.from(content.subarray(0, 4)).toString('latin1'));
       this.#files.push({ path: path.normalize(), content, mode: isProgram ? 0o755 : 0o644 });
     } catch (error) {
-      this.refuse(path, `It cannot be read: ${reasonOf(error)}.`);
+      this.refuse(path, `It cannot be read: ${describeFileError(error)}.`);
     }
   }
 
@@ -204,14 +221,17 @@ class Collected {
     return { files, problems: this.#problems };
   }
 
-  #full(path: string, limit: string): void {
+  #refuseOverLimit(path: string, limit: string): void {
     this.#isFull = true;
     this.refuse(path, `A recipe can have at most ${limit}.`, 'Let the Dockerfile download what is large.');
   }
 }
 
-/** Text without a byte order mark, and with the line ends of Linux: a script does not run with others. */
-function plain(path: string, bytes: Uint8Array): Uint8Array {
+/**
+ * Normalises a text file: no byte order mark, and LF line endings, since a script does not run with others. Binary
+ * files are unchanged.
+ */
+function normaliseText(path: string, bytes: Uint8Array): Uint8Array {
   if (isRecipeFile(path) || path === 'Dockerfile') return Buffer.from(decodeText(bytes).text);
   const text = textOf(bytes);
   return text === null ? bytes : Buffer.from(text.replace(/^\ufeff+/, '').replaceAll(/(?<!\r)\r+\n/g, '\n'));

@@ -6,7 +6,10 @@ import type { RecipeFile, Script } from '../format/recipe-file.ts';
 import { readFolder, recipeFolder, textOf } from './folder-files.ts';
 import { isBuildFile } from './version.ts';
 
-/** Released versions of the shipped recipes whose scripts can lose writes or nodes. Their labs run today's scripts. */
+/**
+ * The hashes of released versions of the shipped recipes whose scripts can lose writes or nodes. Existing labs of these
+ * versions run the current, fixed scripts instead of their own.
+ */
 export const mendedHashes: readonly string[] = [
   // valkey and patroni of 19e4a0b2
   'e431e8278900df2e5876c4d91f84f6dc7333c6cb16af346fbedf3ed5980f82db',
@@ -17,52 +20,57 @@ export const mendedHashes: readonly string[] = [
   '239f687cfdf5d1c74ae646848dcc02e55325c8f1dad11f443f1501b9afd93680',
 ];
 
-/** Texts by their file names. */
+/** The source texts of helper programs, by file name. */
 export type Programs = ReadonlyMap<string, string>;
 
-/** Where today's images have their Perl libraries. */
-const libraries = '/usr/local/lib/';
+/** The folder in which current images have their Perl libraries. */
+const perlLibraryFolder = '/usr/local/lib/';
 
 /**
- * What today's image of a shipped recipe may add to an old one.
+ * Reads the helper programs that the current image of a shipped recipe has, and that an older image may lack.
  * @param resources the folder with the shipped recipes
  */
 export function programsOf(recipe: string, resources: string): Programs {
   const { files } = readFolder(recipeFolder(join(resources, recipe)));
-  const own = files
+  const recipePrograms = files
     .filter(isBuildFile)
     .map(({ path, content }) => [posix.basename(path), textOf(content) ?? ''] as const);
-  const status = join(resources, '..', 'images', 'node', 'root', libraries, 'status.pl');
-  return new Map([...own, ['status.pl', readFileSync(status, 'utf8')]]);
+  const status = join(resources, '..', 'images', 'node', 'root', perlLibraryFolder, 'status.pl');
+  return new Map([...recipePrograms, ['status.pl', readFileSync(status, 'utf8')]]);
 }
 
 /**
- * Today's recipe for a lab whose nodes have the image of an earlier version. Its scripts bring their programs along.
+ * Adapts the current recipe to a lab whose nodes run the image of an earlier version: each script embeds the helper
+ * programs that it needs, and the status scripts update the installed service scripts.
  * @param old the lab's own version
  */
-export function onOldImage(today: RecipeFile, old: Pick<RecipeFile, 'services'>, programs: Programs): RecipeFile {
-  const services = today.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
-  const databases = today.databases.map((database) => {
-    const [before, now] = [old.services, services].map((all) => all.find(({ name }) => name === database.service));
-    const update = before && now && before.run !== now.run ? [serviceUpdate(now.name, before.run, now.run)] : [];
+export function onOldImage(current: RecipeFile, old: Pick<RecipeFile, 'services'>, programs: Programs): RecipeFile {
+  const services = current.services.map((service) => ({ ...service, run: withPrograms(service.run, programs) }));
+  const databases = current.databases.map((database) => {
+    const [before, latest] = [old.services, services].map((all) => all.find(({ name }) => name === database.service));
+    const update =
+      before && latest && before.run !== latest.run ? [buildServiceUpdate(latest.name, before.run, latest.run)] : [];
     return { ...database, status: [...update, withPrograms(database.status, programs)].join('\n') };
   });
-  return { ...today, services, databases, data: today.data && { ...today.data, programs } };
+  return { ...current, services, databases, data: current.data && { ...current.data, programs } };
 }
 
-/** Gives a node today's script for the next start of a service, unless its user has changed the old one. */
-function serviceUpdate(name: string, before: Script, now: Script): Script {
+/**
+ * Returns shell code that replaces a service's script in a node with the current one, for its next start, unless the
+ * user has edited the old script.
+ */
+function buildServiceUpdate(name: string, before: Script, latest: Script): Script {
   const path = `/etc/service/${name}/script`;
   return [
     `if [[ -w ${path} && $(<${path}) == ${shellLine([before.trimEnd()])} ]]; then cat >${path}.$$ <<'END_OF_SERVICE'`,
-    now.trimEnd(),
+    latest.trimEnd(),
     'END_OF_SERVICE',
     `mv ${path}.$$ ${path}; fi`,
   ].join('\n');
 }
 
-/** The programs that a script names, and those that they name. */
-function namedIn(script: Script, programs: Programs): Programs {
+/** Finds the programs that a script mentions, and transitively those that they mention. */
+function findMentionedPrograms(script: Script, programs: Programs): Programs {
   const found = new Map<string, string>();
   const texts = [script];
   for (const text of texts)
@@ -76,13 +84,13 @@ function namedIn(script: Script, programs: Programs): Programs {
 }
 
 /**
- * The same script, which first unpacks those of the programs that it needs, unless an earlier run has. Scripts of
- * several users can run at once.
+ * Prepends shell code to a script that unpacks the programs it needs, unless an earlier run has done so. It is safe for
+ * scripts of several users to run at once.
  */
 function withPrograms(script: Script, programs: Programs): Script {
-  const writes = [...namedIn(script, programs)].map(
+  const writes = [...findMentionedPrograms(script, programs)].map(
     ([name, text]) =>
-      `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${libraries}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
+      `cat >"$new/${name}" <<'END_OF_PROGRAM'\n${text.replaceAll(`'${perlLibraryFolder}`, "'").trimEnd()}\nEND_OF_PROGRAM`,
   );
   if (writes.length === 0) return script;
   const hash = createHash('sha256').update(writes.join()).digest('hex').slice(0, 12);

@@ -4,30 +4,34 @@ import { deserialize, serialize } from 'node:v8';
 import { cacheFile, checksum, readCached, writeCached } from '../../../lib/cache-file.ts';
 import { readRecipeFile, type ReadRecipe } from '../format/read-recipe-file.ts';
 
-/** How many texts are kept at most. */
-const slots = 251;
+/** The number of cache files. A text's slot is its length modulo this prime. */
+const cacheSlots = 251;
 
-type Read = Omit<ReadRecipe, 'placeIn'>;
+type CachedResult = Omit<ReadRecipe, 'placeIn'>;
 
 /**
- * Like `readRecipeFile`, which takes a new process longer than its whole start. Every command needs the recipes of all
- * labs.
- * @param build changes with Quorate's code. Null if that runs from its sources, and then nothing is kept
+ * Like `readRecipeFile`, but with a cache on disk. Every command needs the recipes of all labs, and parsing them would
+ * take a new process longer than the rest of its start.
+ * @param build identifies the build of Quorate, and invalidates the cache. Null when running from source, in which case
+ *   nothing is cached
  */
-export function readRecipeCached(text: string, build = thisBuild()): Read {
-  const file = build === null ? null : cacheFile(`recipe-${text.length % slots}`);
+export function readRecipeCached(text: string, build = getBuildId()): CachedResult {
+  const file = build === null ? null : cacheFile(`recipe-${text.length % cacheSlots}`);
   if (build === null || file === null) return readRecipeFile(text);
   const bytes = readCached(file, checksum(build));
-  const kept = bytes === null ? null : (deserialize(bytes) as Read & { readonly text: string });
-  // The whole text is compared, since its scripts are what the user has approved.
-  if (kept?.text === text) return kept;
+  const cached = bytes === null ? null : (deserialize(bytes) as CachedResult & { readonly text: string });
+  // Compare the whole text, not a checksum, since its scripts are what the user has approved.
+  if (cached?.text === text) return cached;
   const { recipe, problems, warnings } = readRecipeFile(text);
   writeCached(file, checksum(build), serialize({ text, recipe, problems, warnings }));
   return { recipe, problems, warnings };
 }
 
-/** All bundles are built together, and lie in one folder. */
-function thisBuild(): string | null {
+/**
+ * Identifies the running build by the command line's bundle, since all bundles are built together into one folder.
+ * Returns null if there is none.
+ */
+function getBuildId(): string | null {
   const bundle = statSync(join(import.meta.dirname, 'cli.cjs'), { throwIfNoEntry: false });
   return bundle === undefined ? null : `${process.versions.v8} ${bundle.size} ${bundle.ctime.getTime()}`;
 }

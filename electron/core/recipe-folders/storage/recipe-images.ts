@@ -5,30 +5,34 @@ import { inVersion, parentImage, withParent } from './dockerfile.ts';
 import { isBuildFile } from './version.ts';
 import { runnable } from './windows-scripts.ts';
 
-/** The name of a recipe's image for `Images`. @param build the digest of its files */
+/**
+ * Returns the name by which `Images` knows the image of a recipe folder.
+ * @param build the digest of the files from which it is built
+ */
 export const imageName = (recipe: string, build: string): string => `own-${recipe}@${build}`;
 
-/** The name of the same image with the product's older version. */
+/** Returns the name of the same image with the product's older version. */
 export const previousImage = (image: string): string => `${image}@previous`;
 
 /**
- * Undefined if this is no {@link imageName}.
- * @param filesOf the folder with this digest. Only a build asks for it
+ * Resolves an image name from {@link getRecipeImageName} to the source from which it is built. Returns undefined for
+ * any other name.
+ * @param getFiles returns the files with this digest. It is called only for a build
  */
 export function recipeImage(
   name: string,
-  filesOf: (recipe: string, build: string) => readonly TarFile[],
+  getFiles: (recipe: string, build: string) => readonly TarFile[],
 ): BuildSource | undefined {
   const [, recipe, build, previous = ''] = /^own-([a-z0-9-]+)@([0-9a-f]{64})(@previous)?$/.exec(name) ?? [];
   if (recipe === undefined || build === undefined) return undefined;
   return {
     parent: parentImage,
-    // With 8 digits, anybody could write a recipe whose image is taken for that of another one.
+    // Use 32 hex digits: with 8, anybody could craft a recipe whose image is mistaken for that of another one.
     tag: (parent) =>
       `quorate/own-${recipe}:${createHash('sha256').update(`${parent}\n${build}${previous}`).digest('hex').slice(0, 32)}`,
     pack: async (parent) =>
       packTar(
-        filesOf(recipe, build)
+        getFiles(recipe, build)
           .filter(isBuildFile)
           .map((file) =>
             file.path === 'Dockerfile'

@@ -1,30 +1,38 @@
 import type { Approval, Records, Trust } from './approval-store.ts';
 
-/** Approved versions of one recipe that are kept, apart from the added one. An author makes many. */
-const mostVersions = 20;
+/**
+ * How many approved versions of one recipe are retained, apart from the added one. An author produces many while
+ * working.
+ */
+const maxVersionsPerRecipe = 20;
 
-/** The records after a version was approved. What an earlier approval of it has granted stays. */
-export function withApproval(records: Records, given: Approval, trust?: Trust): Records {
-  const before = records.approvals.find(({ hash }) => hash === given.hash);
-  const { partial, ...merged } = { ...before, ...given };
-  const isPartial = given.partial === true && (before === undefined || before.partial === true);
+/**
+ * Returns the approval records with this approval added, and the oldest versions beyond the limit dropped. Whatever an
+ * earlier approval of the same version granted is preserved.
+ */
+export function withApproval(records: Records, approval: Approval, trust?: Trust): Records {
+  const before = records.approvals.find(({ hash }) => hash === approval.hash);
+  const { partial, ...merged } = { ...before, ...approval };
+  const isPartial = approval.partial === true && (before === undefined || before.partial === true);
   const next: Approval = {
     ...merged,
-    allowed: [...new Set([...(before?.allowed ?? []), ...given.allowed])],
+    allowed: [...new Set([...(before?.allowed ?? []), ...approval.allowed])],
     ...(isPartial ? { partial } : {}),
   };
   const others = records.approvals
     .filter((one) => one !== before)
-    .map((one): Approval => (given.added && one.name === given.name ? { ...one, added: undefined } : one));
-  const old = others.filter(({ name, added }) => name === given.name && !added).slice(0, 1 - mostVersions);
+    .map((one): Approval => (approval.added && one.name === approval.name ? { ...one, added: undefined } : one));
+  const overLimit = others
+    .filter(({ name, added }) => name === approval.name && !added)
+    .slice(0, 1 - maxVersionsPerRecipe);
   return {
     ...records,
-    approvals: [...others.filter((one) => !old.includes(one)), next],
+    approvals: [...others.filter((one) => !overLimit.includes(one)), next],
     trusted: trust ? [...records.trusted.filter(({ folder }) => folder !== trust.folder), trust] : records.trusted,
   };
 }
 
-/** The records without the approvals and trusted folders of a recipe. */
+/** Returns the approval records without the approvals and trusted folders of a recipe. */
 export const withoutRecipe = (records: Records, recipe: string): Records => ({
   ...records,
   approvals: records.approvals.filter(({ name }) => name !== recipe),

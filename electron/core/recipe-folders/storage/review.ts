@@ -9,20 +9,26 @@ import { isBuildFile } from './version.ts';
 import type { Versions } from './versions.ts';
 import { runnable } from './windows-scripts.ts';
 
-/** Bytes of the longest text that is shown, and of all together. The Dockerfile and recipe.yaml are always shown. */
-const shownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
+/**
+ * The maximum size of one file's text in a review, and of all texts together. The Dockerfile and recipe.yaml are always
+ * shown.
+ */
+const maxShownBytes = { file: 128 * 1024, all: 512 * 1024 } as const;
 
-/** What the user sees of a version before approving it. */
+/**
+ * Builds the review that the user sees before approving a version of a recipe folder: its files, its privileges, and
+ * what has changed since the last approved version.
+ */
 export function reviewOf(version: Version, versions: Versions, approvals: Approvals): RecipeReview {
   const { hash, file, carried } = version;
-  const filesOf = (one: Version) => versions.files(one)?.map(runnable) ?? null;
-  const files = filesOf(version);
+  const getFiles = (one: Version) => versions.files(one)?.map(runnable) ?? null;
+  const files = getFiles(version);
   const { may, allowed } = approvals.of(version);
-  const others = versions.kept.records().approvals.filter((one) => one.name === file.name && one.hash !== hash);
-  const earlier = versions.byHash(others.findLast(({ partial }) => !partial)?.hash ?? '');
-  const before = files === null || earlier === undefined ? null : filesOf(earlier);
-  const replaces = others.find(({ added }) => added)?.hash;
-  const removedFiles = before?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
+  const otherApprovals = versions.kept.records().approvals.filter((one) => one.name === file.name && one.hash !== hash);
+  const earlier = versions.byHash(otherApprovals.findLast(({ partial }) => !partial)?.hash ?? '');
+  const earlierFiles = files === null || earlier === undefined ? null : getFiles(earlier);
+  const replaces = otherApprovals.find(({ added }) => added)?.hash;
+  const removedFiles = earlierFiles?.map(({ path }) => path).filter((path) => !files?.some((one) => one.path === path));
   const hadNeed = (need: string) => earlier?.file.needs.some((one) => one.need === need) !== false;
   return {
     ...versions.describe(version),
@@ -30,7 +36,10 @@ export function reviewOf(version: Version, versions: Versions, approvals: Approv
     title: file.title,
     summary: file.summary,
     approved: may !== 'nothing',
-    files: reviewFiles(files ?? [{ path: 'recipe.yaml', content: Buffer.from(carried.text), mode: 0o644 }], before),
+    files: reviewFiles(
+      files ?? [{ path: 'recipe.yaml', content: Buffer.from(carried.text), mode: 0o644 }],
+      earlierFiles,
+    ),
     ...(files === null ? { partial: true } : {}),
     privileges: explainNeeds(Object.fromEntries(file.needs.map(({ need, reason }) => [need, reason]))).map((one) => ({
       ...one,
@@ -42,32 +51,40 @@ export function reviewOf(version: Version, versions: Versions, approvals: Approv
   };
 }
 
-/** What runs comes first, so that a long README cannot push it beyond the limit. */
-const rankOf = (file: TarFile) =>
+/**
+ * Ranks a file for the review. Files that run come first, so that a long README cannot push them beyond the size limit.
+ */
+const getRank = (file: TarFile) =>
   [file.path === 'Dockerfile', isRecipeFile(file.path), file.mode === 0o755, isBuildFile(file), true].indexOf(true);
 
 function reviewFiles(files: readonly TarFile[], before: readonly TarFile[] | null): readonly ReviewedFile[] {
-  let left: number = shownBytes.all;
+  let remainingBytes: number = maxShownBytes.all;
   return files
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .toSorted((a, b) => getRank(a) - getRank(b))
     .map((file): ReviewedFile => {
       const { path, content } = file;
-      const text = rankOf(file) < 2 || content.length <= Math.min(left, shownBytes.file) ? shownText(content) : null;
-      if (text !== null) left -= content.length;
+      const text =
+        getRank(file) < 2 || content.length <= Math.min(remainingBytes, maxShownBytes.file)
+          ? toDisplayText(content)
+          : null;
+      if (text !== null) remainingBytes -= content.length;
       const shown = { path, bytes: content.length, text };
       if (before === null) return shown;
       const old = before.find((one) => one.path === path)?.content;
       if (old === undefined) return { ...shown, change: 'new' };
       if (Buffer.compare(old, content) === 0) return { ...shown, change: 'same' };
-      const oldText = text === null || old.length > shownBytes.file ? null : shownText(old);
+      const oldText = text === null || old.length > maxShownBytes.file ? null : toDisplayText(old);
       const difference = text === null || oldText === null ? {} : { difference: differenceOf(oldText, text) };
       return { ...shown, change: 'changed', ...difference };
     });
 }
 
-/** Writes out the characters that could hide a part of a script: those that a terminal obeys, and invisible ones. */
-function shownText(content: Uint8Array): string | null {
-  // A script is shown whatever else it contains, since a shell would run it all the same.
+/**
+ * Returns a file's text for display, or null if it is binary. Characters that could hide part of a script (control
+ * characters and invisible ones) are escaped.
+ */
+function toDisplayText(content: Uint8Array): string | null {
+  // Show a script even if it contains binary data, since a shell would run it all the same.
   const isScript = content[0] === 0x23 && content[1] === 0x21;
   const text = isScript ? Buffer.from(content).toString() : textOf(content);
   const escape = (letter: string) => `\\u${(letter.codePointAt(0) ?? 0).toString(16).padStart(4, '0')}`;

@@ -5,21 +5,24 @@ import type { ApprovalStore } from './approval-store.ts';
 
 const storedTest = v.object({ hash: recipeHash, at: v.number(), result: recipeTestResult });
 
-/** How many versions of recipes have a result. */
-const mostTests = 200;
+/** The maximum number of recipe versions whose test result is retained. */
+const maxTestResults = 200;
 
 const scopes = ['part', 'quick', 'full'] as const;
 
-/** The last result of `quorate recipe test` for each version of a recipe, among the results of the other trials. */
+/**
+ * Stores the latest result of `quorate recipe test` for each version of a recipe, alongside the results of the other
+ * trials.
+ */
 export class TestResults {
   readonly #lines: ResultLines<v.InferOutput<typeof storedTest>>;
 
-  /** @param file see `resultsFile` @param approvals released versions kept the results there */
+  /** @param file see `resultsFile` @param approvals the store in which earlier releases saved these results */
   constructor(
     file: string,
     private readonly approvals: Pick<ApprovalStore, 'records'>,
   ) {
-    this.#lines = new ResultLines(file, { schema: storedTest, most: mostTests, keyOf: ({ hash }) => hash });
+    this.#lines = new ResultLines(file, { schema: storedTest, most: maxTestResults, keyOf: ({ hash }) => hash });
   }
 
   of(hash: string): RecipeTestResult | undefined {
@@ -27,7 +30,8 @@ export class TestResults {
   }
 
   /**
-   * A failure always counts. A pass only replaces the result of a run that had no more cases.
+   * Stores a result. A failure always replaces the previous result. A pass replaces it only if its scope is at least as
+   * large.
    * @throws Error of the file system
    */
   async keep(hash: string, result: RecipeTestResult): Promise<void> {
@@ -36,7 +40,7 @@ export class TestResults {
     await this.#lines.add({ hash, at: result.endedAt, result });
   }
 
-  /** Calls back after each change by any process. @returns a function that stops this */
+  /** Calls `onChange` after each change by any process. @returns a function that unsubscribes */
   watch(onChange: () => void): () => void {
     return this.#lines.onChange(onChange);
   }

@@ -5,42 +5,51 @@ import type { TarFile } from '../../../lib/tar.ts';
 import { parsed } from '../../../lib/state/state-file.ts';
 import { isRecipeFile } from './folder-files.ts';
 
-/** SHA-256 of the files that the image is built from, and of the others apart from recipe.yaml. */
+/**
+ * The SHA-256 digests of a recipe folder: `build` covers the files from which the image is built, and `other` the rest,
+ * apart from recipe.yaml.
+ */
 export const digests = v.object({ build: recipeHash, other: recipeHash });
 
-const carried = v.object({ ...digests.entries, text: v.string() });
+const manifestSchema = v.object({ ...digests.entries, text: v.string() });
 
 /**
- * What a lab carries of its recipe. The hash of the folder follows from it, so a label cannot pass for another version,
- * and the tag of the image is known without the files.
+ * The manifest of a recipe folder, which a lab stores in a label: the text of recipe.yaml, and the digests of the other
+ * files. The version's hash is computed from it, so a label cannot pass for another version, and the image's tag is
+ * known without the files.
  */
-export type Carried = v.InferOutput<typeof carried>;
+export type Carried = v.InferOutput<typeof manifestSchema>;
 
-/** A change of recipe.yaml, a README, a walkthrough or a lab file needs no new image. */
+/**
+ * Whether a file affects the image. A change to recipe.yaml, a README, a walkthrough or a lab file needs no new image.
+ */
 export const isBuildFile = ({ path }: TarFile): boolean =>
   !isRecipeFile(path) && !/^[^/]+\.(md|quorate\.ya?ml)$/i.test(path);
 
 const sha256 = (content: string | Uint8Array) => createHash('sha256').update(content).digest('hex');
 
-/** Names have no line ends, and modes follow from the content. */
-const digestOf = (files: readonly TarFile[]) =>
+/**
+ * Hashes a list of files. This is unambiguous because names cannot contain line ends, and modes follow from the
+ * content.
+ */
+const hashFiles = (files: readonly TarFile[]) =>
   sha256(files.map(({ path, content }) => `${sha256(content)}  ${path}\n`).join(''));
 
-/** @param files sorted by path */
+/** Builds the manifest of a recipe folder. @param files the folder's files, sorted by path */
 export function carriedOf(files: readonly TarFile[]): Carried {
-  const own = files.find(({ path }) => isRecipeFile(path));
+  const recipeFile = files.find(({ path }) => isRecipeFile(path));
   return {
-    build: digestOf(files.filter(isBuildFile)),
-    other: digestOf(files.filter((file) => file !== own && !isBuildFile(file))),
-    text: Buffer.from(own?.content ?? []).toString(),
+    build: hashFiles(files.filter(isBuildFile)),
+    other: hashFiles(files.filter((file) => file !== recipeFile && !isBuildFile(file))),
+    text: Buffer.from(recipeFile?.content ?? []).toString(),
   };
 }
 
-/** The name of a version. Labs store it, so it must never be computed in another way. */
+/** Computes the hash that identifies a version. Labs store it, so the algorithm must never change. */
 export const hashOf = ({ text, build, other }: Carried): string => sha256(`${sha256(text)}\n${build}\n${other}\n`);
 
-/** The value of the label. Null if it is damaged, or belongs to another version. */
+/** Parses the manifest in a lab's label. Returns null if it is damaged, or belongs to another version. */
 export function readCarried(label: string | undefined, hash: string): Carried | null {
-  const read = v.safeParse(carried, parsed(label ?? ''));
-  return read.success && hashOf(read.output) === hash ? read.output : null;
+  const result = v.safeParse(manifestSchema, parsed(label ?? ''));
+  return result.success && hashOf(result.output) === hash ? result.output : null;
 }

@@ -15,27 +15,27 @@ import { mendedHashes, onOldImage, programsOf } from './mended.ts';
 import { carriedOf, hashOf, readCarried, type Carried } from './version.ts';
 import type { TestResults } from './test-results.ts';
 
-/** Uploads that wait in memory for their approval. */
-const mostUploads = 8;
+/** The maximum number of uploaded recipes that are held in memory while they await approval. */
+const maxPendingUploads = 8;
 
 /**
- * Finds the versions of recipes that are folders, wherever they are. Nothing is read before it is asked for, and
- * nothing runs.
+ * Finds the versions of recipe folders by name, hash or path, wherever they are: shipped with Quorate, approved and
+ * stored, in a folder, uploaded, or in the labels of a lab. Files are read lazily, and none of their code runs.
  */
 export class Versions {
-  /** One object for each hash, so that callers can compare recipes. */
+  /** One object for each hash, so that callers can compare recipes by identity. */
   readonly #known = new Map<string, Version>();
   readonly #shipped = new Map<string, Version>();
-  /** By hash: the folder in which this process has last seen it. */
+  /** The folder in which this process last saw each version, by hash. */
   readonly #folders = new Map<string, string>();
   readonly #uploads = new Map<string, readonly TarFile[]>();
-  /** By folder. A screen asks again and again, and a folder can be large. */
+  /** The cached hash of each folder. A screen polls it repeatedly, and a folder can be large. */
   readonly #hashes = new Map<string, { readonly stamp: string; readonly hash: string }>();
   #shippedNames: readonly string[] | undefined;
 
   /**
    * @param reserved the names of the built-in recipes
-   * @param resources the folder with the shipped recipes; null for none
+   * @param resources the folder with the shipped recipes, or null for none
    */
   constructor(
     private readonly reserved: readonly string[],
@@ -45,30 +45,33 @@ export class Versions {
   ) {}
 
   shippedNames(): readonly string[] {
-    this.#shippedNames ??= foldersIn(this.resources);
+    this.#shippedNames ??= listRecipeFolders(this.resources);
     return this.#shippedNames;
   }
 
-  /** Shipped ones first. */
+  /** Lists the names of the shipped recipe folders, followed by those that the user has added. */
   names(): readonly string[] {
     const added = this.kept.records().approvals.flatMap(({ name, added: isAdded }) => (isAdded ? name : []));
     return [...new Set([...this.shippedNames(), ...added.toSorted()])].filter((name) => !this.reserved.includes(name));
   }
 
-  /** What a new lab gets. An added recipe stays if a later Quorate ships one of its name. */
+  /**
+   * Returns the version that a new lab of this name gets. An added recipe takes precedence if a later Quorate ships one
+   * of the same name.
+   */
   named(name: string): Version | undefined {
     const added = this.kept.records().approvals.find((one) => one.added && one.name === name);
     return added === undefined ? this.shipped(name) : this.byHash(added.hash);
   }
 
-  /** @throws LabError 'internal' if it has mistakes */
+  /** Returns the shipped version of a recipe, if there is one. @throws LabError 'internal' if it is invalid */
   shipped(name: string): Version | undefined {
     if (this.resources === null || !this.shippedNames().includes(name)) return undefined;
     const known = this.#shipped.get(name);
     if (known !== undefined) return known;
     const { version, problems } = this.#remember(compileFolder(readFolder(recipeFolder(join(this.resources, name)))));
     if (version === null)
-      throw new LabError('internal', `Quorate's recipe ${name} is damaged: ${problems.map(problemLine).join(' ')}`);
+      throw new LabError('internal', `Quorate's recipe ${name} is damaged: ${problems.map(formatProblem).join(' ')}`);
     this.#shipped.set(name, version);
     return version;
   }
@@ -77,17 +80,20 @@ export class Versions {
     return this.shipped(file.name)?.hash === hash;
   }
 
-  /** One that this process has seen, or that is kept. */
+  /** Finds a version that this process has seen, or that is stored with an approval. */
   byHash(hash: string): Version | undefined {
     const known = this.#known.get(hash);
     if (known !== undefined) return known;
     const approval = this.kept.records().approvals.find((one) => one.hash === hash);
     const carried = approval === undefined ? null : this.kept.carried(approval);
     if (approval === undefined || carried === null) return undefined;
-    return this.#remember(compile(carried, this.#readerFor(approval.name, carried))).version ?? undefined;
+    return this.#remember(compile(carried, this.#chooseReader(approval.name, carried))).version ?? undefined;
   }
 
-  /** @throws LabError 'source/unreadable' */
+  /**
+   * Returns the version that a lab was deployed with, from its labels or from another source with the same hash.
+   * @throws LabError 'source/unreadable'
+   */
   ofLab(name: string, hash: string, carriers: Carriers): Version {
     const refuse = (why: string, fix: string) =>
       new LabError('source/unreadable', `The lab's recipe ${name} cannot be read: ${why}`, {
@@ -96,9 +102,10 @@ export class Versions {
     let version = this.#known.get(hash);
     if (version === undefined) {
       const carried = carriers.map(({ labels }) => readCarried(labels[label.recipeFile], hash)).find(Boolean);
-      const read = carried ? this.#remember(compile(carried, this.#readerFor(name, carried))) : null;
+      const read = carried ? this.#remember(compile(carried, this.#chooseReader(name, carried))) : null;
       const [problem] = read?.problems ?? [];
-      if (problem !== undefined) throw refuse(problemLine(problem), 'Another version of Quorate may have deployed it.');
+      if (problem !== undefined)
+        throw refuse(formatProblem(problem), 'Another version of Quorate may have deployed it.');
       version = read?.version ?? this.byHash(hash) ?? this.shipped(name);
     }
     if (version?.hash === hash && version.file.name === name) return version;
@@ -108,19 +115,26 @@ export class Versions {
     );
   }
 
-  /** @param path absolute @throws LabError 'input/invalid' if it is no recipe at all */
+  /**
+   * Reads and compiles the recipe in a folder.
+   * @param path an absolute path
+   * @throws LabError 'input/invalid' if it is not a recipe at all
+   */
   inFolder(path: string): Compiled {
     const folder = recipeFolder(path);
-    const read = this.#take(readFolder(folder));
+    const read = this.#compileWithAllChecks(readFolder(folder));
     if (read.version !== null) this.#folders.set(read.version.hash, folder);
     return read;
   }
 
-  /** Like {@link inFolder}. @throws LabError 'input/invalid' also for mistakes */
+  /**
+   * Like {@link loadFolder}, but returns only a valid version.
+   * @throws LabError 'input/invalid', also for validation errors
+   */
   needInFolder(path: string): Version {
     const { version, problems } = this.inFolder(path);
     if (version !== null) return version;
-    const [first, ...more] = problems.map(problemLine);
+    const [first, ...more] = problems.map(formatProblem);
     throw new LabError('input/invalid', `The recipe in ${path} has a mistake: ${first}`, {
       field: 'recipe',
       ...(more.length === 0 ? {} : { detail: more.join('\n') }),
@@ -130,36 +144,38 @@ export class Versions {
 
   uploaded(files: Parameters<typeof readUpload>[0]): Compiled {
     const found = readUpload(files);
-    const read = this.#take(found);
+    const read = this.#compileWithAllChecks(found);
     if (read.version === null) return read;
     this.#uploads.delete(read.version.hash);
     this.#uploads.set(read.version.hash, found.files);
-    for (const old of [...this.#uploads.keys()].slice(0, -mostUploads)) this.#uploads.delete(old);
+    for (const old of [...this.#uploads.keys()].slice(0, -maxPendingUploads)) this.#uploads.delete(old);
     return read;
   }
 
-  /** The folder in which this process has seen a version. */
+  /** Returns the folder in which this process has seen a version, if any. */
   seenIn({ hash }: Version): string | undefined {
     return this.#folders.get(hash);
   }
 
-  /** Whether this process has seen more of it than a lab carries. */
+  /** Whether this process has seen the version's files, and not just the manifest in a lab's labels. */
   wasRead({ hash }: Version): boolean {
     return this.#folders.has(hash) || this.#uploads.has(hash);
   }
 
-  /** Exactly the files of this version. Null if they are nowhere, e.g. because its folder has changed. */
+  /**
+   * Returns exactly the files of this version, or null if they are not available, e.g. because its folder has changed.
+   */
   files(version: Version): readonly TarFile[] | null {
     const { hash, file } = version;
     const isShipped = this.resources !== null && this.isShipped(version);
     const files = this.#uploads.get(hash) ?? this.kept.files(hash);
     const folder = isShipped ? recipeFolder(join(this.resources, file.name)) : this.seenIn(version);
     if (files !== null || folder === undefined) return files;
-    const now = readFolder(folder).files;
-    return hashOf(carriedOf(now)) === hash ? now : null;
+    const currentFiles = readFolder(folder).files;
+    return hashOf(carriedOf(currentFiles)) === hash ? currentFiles : null;
   }
 
-  /** The hash of what is in a folder now, even if that has mistakes. Null if it is gone. */
+  /** Returns the hash of a folder's current content, even if that is invalid. Returns null if the folder is gone. */
   hashIn(folder: string): string | null {
     const stamp = stampOf(folder);
     if (stamp === null) return null;
@@ -169,7 +185,7 @@ export class Versions {
     return hash;
   }
 
-  /** Where a version is from, and how its test has ended. */
+  /** Describes where a version comes from, and the result of its last test. */
   describe(version: Version): RecipeVersion {
     const { hash } = version;
     const { approvals } = this.kept.records();
@@ -183,19 +199,22 @@ export class Versions {
     return { hash, origin, ...(folder === undefined ? {} : { folder }), ...tested };
   }
 
-  /** A lab of a mended version runs today's scripts. */
-  #readerFor(name: string, carried: Carried): ReadText {
+  /**
+   * Chooses how to read a version's recipe.yaml. A lab of a superseded version (see `mended.ts`) gets the current
+   * scripts.
+   */
+  #chooseReader(name: string, carried: Carried): ReadText {
     const { resources } = this;
-    const today = mendedHashes.includes(hashOf(carried)) ? this.shipped(name) : undefined;
-    if (today === undefined || resources === null) return readRecipeCached;
+    const current = mendedHashes.includes(hashOf(carried)) ? this.shipped(name) : undefined;
+    if (current === undefined || resources === null) return readRecipeCached;
     return (text) => {
       const old = readRecipeCached(text);
       const programs = programsOf(name, resources);
-      return { ...old, recipe: old.recipe && onOldImage(today.file, old.recipe, programs) };
+      return { ...old, recipe: old.recipe && onOldImage(current.file, old.recipe, programs) };
     };
   }
 
-  #take(files: FolderFiles): Compiled {
+  #compileWithAllChecks(files: FolderFiles): Compiled {
     return this.#remember(compileFolder(files, (text) => checkRecipeFile(text, { reserved: this.reserved })));
   }
 
@@ -207,9 +226,9 @@ export class Versions {
   }
 }
 
-const problemLine = ({ file, line, message }: FolderProblem): string => `${file}:${line}: ${message}`;
+const formatProblem = ({ file, line, message }: FolderProblem): string => `${file}:${line}: ${message}`;
 
-function foldersIn(folder: string | null): readonly string[] {
+function listRecipeFolders(folder: string | null): readonly string[] {
   if (folder === null || !existsSync(folder)) return [];
   return readdirSync(folder)
     .filter((name) => existsSync(join(folder, name, 'recipe.yaml')))

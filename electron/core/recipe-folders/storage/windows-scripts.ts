@@ -3,9 +3,9 @@ import type { TarFile } from '../../../lib/tar.ts';
 import { textOf } from './folder-files.ts';
 
 /**
- * A file as it gets into the image, and is shown for approval. A script in UTF-16, or in Windows-1252 with CRLF, would
- * not run, so it is converted as recipe.yaml is. Reading the folder must not do this, because labs and approvals have
- * stored the hash of the bytes as they are.
+ * Converts a script that was saved on Windows, for the image build and the review. A script in UTF-16, or in
+ * Windows-1252 with CRLF, would not run, so it is converted in the same way as recipe.yaml. Other files are unchanged.
+ * This must not happen when the folder is read, because labs and approvals have stored the hash of the original bytes.
  */
 export function runnable(file: TarFile): TarFile {
   const { path, content } = file;
@@ -14,15 +14,18 @@ export function runnable(file: TarFile): TarFile {
   const isProgram = (isUtf16 ? start.replace(/^\xff\xfe|^\xfe\xff/, '').replaceAll('\0', '') : start).startsWith('#!');
   if ((!isProgram && !/\.(?:ba)?sh$/.test(path)) || textOf(content) !== null) return file;
   if (!isUtf16 && (content.includes(0) || !/^[^\n]*\r\n/.test(start))) return file;
-  // Python reads a script in the encoding that its first two lines name (PEP 263).
-  const text = /^(?:.*\r\n)?#.*coding[:=]/.test(start) ? null : decoded(content);
+  // Keep the encoding of a script that declares it in its first two lines, as Python scripts can (PEP 263).
+  const text = /^(?:.*\r\n)?#.*coding[:=]/.test(start) ? null : toUtf8(content);
   if (text === null && isUtf16) return file;
   const converted = text ?? Buffer.from(Buffer.from(content).toString('latin1').replaceAll('\r\n', '\n'), 'latin1');
   return { path, content: converted, mode: isProgram ? 0o755 : file.mode };
 }
 
-/** Null if the encoding is another one, e.g. Cyrillic. Its line ends can still be converted. */
-function decoded(content: Uint8Array): Buffer | null {
+/**
+ * Converts the content to UTF-8. Returns null for an unsupported encoding, e.g. a Cyrillic one, whose line endings can
+ * still be converted.
+ */
+function toUtf8(content: Uint8Array): Buffer | null {
   try {
     return Buffer.from(decodeText(content).text);
   } catch {
