@@ -6,22 +6,22 @@ import { label } from '../../engines/labels.ts';
 import { unknownNode } from '../../lib/unknown.ts';
 import type { TapPoint } from './taps/tap.ts';
 
-/** An interface to listen on, as it was when the capture began. */
+/** A node's network interface on which a packet capture listens, as it was when the capture began. */
 export interface CapturePoint extends TapPoint {
   readonly found: FoundNode;
-  /** Of the network in the engine. */
+  /** The network's name in the engine. */
   readonly fullName: string;
 }
 
-const longestFilter = 4000;
+const maxFilterLength = 4000;
 
-/** A paused node still receives packets. */
+/** Whether a node's interfaces are up. A paused node still receives packets. */
 export const hasNetwork = ({ state }: FoundNode): boolean => state === 'running' || state === 'paused';
 
 /**
- * The interfaces that a capture listens on. They are all in the lab's own networks, whatever else its nodes were
- * connected to.
- * @returns also a sentence for each node that is left out
+ * Selects the interfaces that a capture request listens on. They are all in the lab's own networks, whatever else its
+ * nodes were connected to.
+ * @returns the interfaces, and a sentence for each node that is left out
  * @throws LabError 'input/*' | 'node/not-running'
  */
 export function capturePointsOf(
@@ -30,13 +30,14 @@ export function capturePointsOf(
   request: CaptureRequest,
 ): { readonly points: readonly CapturePoint[]; readonly notes: readonly string[] } {
   checkRequest(request);
-  const networks = chosenNetworks(lab, found, request.network);
-  const wanted = [...new Set(request.nodes)].map((name) => {
+  const networks = selectNetworks(lab, found, request.network);
+  const requestedNodes = [...new Set(request.nodes)].map((name) => {
     const node = found.nodes.find((one) => one.node === name);
     if (node === undefined) throw unknownNode(lab, name, found.nodes);
     return node;
   });
-  const nodes = wanted.length > 0 ? wanted : found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
+  const nodes =
+    requestedNodes.length > 0 ? requestedNodes : found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
   const points = nodes.filter(hasNetwork).flatMap((node) =>
     node.attached.flatMap(({ network: fullName }) => {
       const network = networks.get(fullName);
@@ -44,7 +45,7 @@ export function capturePointsOf(
     }),
   );
   const absent = nodes.filter((node) => !points.some((point) => point.found === node));
-  const why = (node: FoundNode) =>
+  const describeAbsence = (node: FoundNode) =>
     hasNetwork(node) ? `is not connected to ${request.network ?? 'a network of the lab'}` : `is ${node.state}`;
   if (points.length === 0) {
     const [first] = absent;
@@ -52,7 +53,9 @@ export function capturePointsOf(
     const fix = hasNetwork(first)
       ? `\`quorate reconnect ${lab} ${first.node}\``
       : `\`quorate start ${lab} ${first.node}\``;
-    throw new LabError('node/not-running', absent.map((node) => `${node.node} ${why(node)}.`).join(' '), { fix });
+    throw new LabError('node/not-running', absent.map((node) => `${node.node} ${describeAbsence(node)}.`).join(' '), {
+      fix,
+    });
   }
   if (points.length > captureLimits.interfaces)
     throw new LabError(
@@ -60,38 +63,41 @@ export function capturePointsOf(
       `A capture can listen on ${captureLimits.interfaces} interfaces, and these are ${points.length}.`,
       { field: 'nodes', fix: 'Choose fewer nodes, or one network.' },
     );
-  return { points, notes: absent.map((node) => `${node.node} ${why(node)}, so nothing is captured there.`) };
+  return {
+    points,
+    notes: absent.map((node) => `${node.node} ${describeAbsence(node)}, so nothing is captured there.`),
+  };
 }
 
 function checkRequest({ nodes, link, filter = '' }: CaptureRequest): void {
   if (link === true && new Set(nodes).size === 1)
     throw new LabError('input/invalid', 'A link needs two different nodes.', { field: 'nodes' });
-  if (filter.length > longestFilter || filter.includes('\0'))
-    throw new LabError('input/invalid', `A filter must be text of at most ${longestFilter} characters.`, {
+  if (filter.length > maxFilterLength || filter.includes('\0'))
+    throw new LabError('input/invalid', `A filter must be text of at most ${maxFilterLength} characters.`, {
       field: 'filter',
     });
 }
 
-/** Roles by the full name. */
-function chosenNetworks(lab: string, found: Found, role: string | undefined): ReadonlyMap<string, string> {
-  const all = found.networks.map(({ name, labels }) => [name, labels[label.role] ?? name] as const);
-  const chosen = all.filter((names) => role === undefined || names.includes(role));
+/** Returns the requested network, or all of the lab's, as a map from the name in the engine to the role. */
+function selectNetworks(lab: string, found: Found, role: string | undefined): ReadonlyMap<string, string> {
+  const allNetworks = found.networks.map(({ name, labels }) => [name, labels[label.role] ?? name] as const);
+  const chosen = allNetworks.filter((names) => role === undefined || names.includes(role));
   if (chosen.length > 0 || role === undefined) return new Map(chosen);
   throw new LabError('input/unknown', `${lab} has no network "${role}".`, {
     field: 'network',
-    fix: `It has ${all.map(([, one]) => one).join(', ')}.`,
+    fix: `It has ${allNetworks.map(([, one]) => one).join(', ')}.`,
   });
 }
 
-/** Why nothing can be heard at a point any more, e.g. `node-1 has stopped`. Null if nothing is known against it. */
-export function lossOf(point: CapturePoint, now: Found): string | null {
-  const { found: before, node: name } = point;
-  const node = now.nodes.find((one) => one.node === name);
+/** Returns why nothing can be captured at a point any more, e.g. `node-1 has stopped`. Null if no reason is known. */
+export function lossOf(point: CapturePoint, current: Found): string | null {
+  const { found: original, node: name } = point;
+  const node = current.nodes.find((one) => one.node === name);
   if (node === undefined) return `${name} was removed`;
-  if (node.id !== before.id) return `${name} was replaced`;
+  if (node.id !== original.id) return `${name} was replaced`;
   if (node.state === 'unreachable') return null;
   if (!hasNetwork(node)) return `${name} has stopped`;
-  if (node.state === 'running' && before.state === 'running' && node.since !== before.since)
+  if (node.state === 'running' && original.state === 'running' && node.since !== original.since)
     return `${name} was restarted`;
   const isAttached = node.attached.some(({ network }) => network === point.fullName);
   return isAttached ? null : `${name} was disconnected`;

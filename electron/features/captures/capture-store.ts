@@ -14,25 +14,28 @@ import { Decoder } from './decode/decoder.ts';
 import type { SeenMessage } from './decode/tcp-flow.ts';
 import { sequenceOf } from './sequence.ts';
 
-/** Bytes of the file in one response. */
-const partSize = 2 ** 20;
-/** A packet can have many messages. */
-const mostMessages = 400_000;
+/** The approximate number of bytes of the pcap file in one response. */
+const chunkBytes = 2 ** 20;
+/** Messages need their own limit, because one packet can contain many. */
+const maxMessagesPerService = 400_000;
 
-/** A capture in memory, with its packets decoded. Pages fetch only the rows that they show. */
+/**
+ * Holds a running or finished packet capture in memory, as a pcap file and as decoded rows and protocol messages.
+ * Windows fetch only the rows that they show.
+ */
 export class CaptureStore {
   readonly id = randomUUID();
   readonly startedAt = Date.now();
-  /** Resolves when all packets are in. */
+  /** Resolves when the capture has ended and all its packets have been read. */
   readonly ended: Promise<void>;
-  readonly #file: Buffer[] = [pcapHeader()];
+  readonly #fileChunks: Buffer[] = [pcapHeader()];
   readonly #rows: PacketRow[] = [];
   readonly #messages = new Map<string, SeenMessage[]>();
   readonly #decoder: Decoder;
   #end: CaptureEnd | null = null;
   #revision = 0;
 
-  /** @param notes a list that grows while the capture runs */
+  /** @param about `notes` is a list that grows while the capture runs */
   constructor(
     private readonly capture: Capture,
     private readonly about: { readonly request: CaptureRequest; readonly notes: readonly string[] },
@@ -49,23 +52,24 @@ export class CaptureStore {
 
   async #read(): Promise<CaptureEnd> {
     for await (const batch of this.capture.batches()) {
-      this.#file.push(pcapRecords(batch));
+      this.#fileChunks.push(pcapRecords(batch));
       for (const packet of batch) {
         const { row, messages } = this.#decoder.push(packet);
         this.#rows.push(row);
-        for (const seen of messages) this.#keep(seen);
+        for (const message of messages) this.#addMessage(message);
       }
       this.#changed();
     }
     return this.capture.stop();
   }
 
-  #keep(seen: SeenMessage): void {
-    const { service, micros } = seen.origin;
-    const all = this.#messages.get(service) ?? [];
-    this.#messages.set(service, all);
-    // One that has waited behind a gap is older than the last.
-    if (all.length < mostMessages) all.splice(all.findLastIndex(({ origin }) => origin.micros <= micros) + 1, 0, seen);
+  #addMessage(message: SeenMessage): void {
+    const { service, micros } = message.origin;
+    const serviceMessages = this.#messages.get(service) ?? [];
+    this.#messages.set(service, serviceMessages);
+    // Insert in order of time, because a message that waited behind a gap in the TCP stream is older than the last one.
+    if (serviceMessages.length < maxMessagesPerService)
+      serviceMessages.splice(serviceMessages.findLastIndex(({ origin }) => origin.micros <= micros) + 1, 0, message);
   }
 
   #changed(): void {
@@ -88,7 +92,7 @@ export class CaptureStore {
     };
   }
 
-  /** @param from an index */
+  /** Returns up to `count` rows of the packet list. @param from the index of the first */
   rows(from: number, count: number): readonly PacketRow[] {
     return this.#rows.slice(from, from + count);
   }
@@ -97,16 +101,19 @@ export class CaptureStore {
     return sequenceOf(this.#messages.get(service) ?? [], this.capture.cuts, shown);
   }
 
-  /** The file in parts, each of which ends with a packet. */
+  /**
+   * Returns the next part of the pcap file, which ends at a packet boundary.
+   * @param from 0, or `next` of the previous part
+   */
   file(from: number): FilePart {
-    let [to, size] = [from, 0];
-    while (to < this.#file.length && size < partSize) size += this.#file[to++]?.length ?? 0;
-    const base64 = Buffer.concat(this.#file.slice(from, to)).toString('base64');
-    return { base64, next: to < this.#file.length ? to : null };
+    let [to, sizeBytes] = [from, 0];
+    while (to < this.#fileChunks.length && sizeBytes < chunkBytes) sizeBytes += this.#fileChunks[to++]?.length ?? 0;
+    const base64 = Buffer.concat(this.#fileChunks.slice(from, to)).toString('base64');
+    return { base64, next: to < this.#fileChunks.length ? to : null };
   }
 
   get wholeFile(): Buffer {
-    return Buffer.concat(this.#file);
+    return Buffer.concat(this.#fileChunks);
   }
 
   async stop(): Promise<void> {

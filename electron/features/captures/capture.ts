@@ -14,24 +14,27 @@ import type { Packet, Tap } from './taps/tap.ts';
 export interface CaptureParts {
   readonly request: CaptureRequest;
   readonly facts: LabFacts;
-  /** They listen already. */
+  /** One tap for each interface, already listening. */
   readonly taps: readonly Tap[];
   readonly looks: LabLooks;
-  /** Resolves when a tap has changed, or after this many milliseconds. */
-  readonly changed: (most: number) => Promise<void>;
+  /** Resolves when a tap has new packets or has ended, or after the timeout. */
+  readonly changed: (timeoutMs: number) => Promise<void>;
   readonly onNote: (text: string) => void;
 }
 
-type Cause = Omit<CaptureEnd, 'dropped'>;
+type EndCause = Omit<CaptureEnd, 'dropped'>;
 
-/** A running capture: the packets of its taps by time, each once, until a limit is reached. */
+/**
+ * A running packet capture. It merges the packets of its taps (one tcpdump for each interface) in order of time, drops
+ * duplicates that two nodes saw, and ends at the limit of time, size or packets.
+ */
 export class Capture {
   readonly facts: LabFacts;
   readonly cuts: Cuts;
   #packets = 0;
   #bytes: number = pcapSizes.header;
   #isFull = false;
-  #cause: Cause | null = null;
+  #cause: EndCause | null = null;
   #ending: Promise<CaptureEnd> | null = null;
   readonly #timer: NodeJS.Timeout;
   readonly #sightings: Sightings | null;
@@ -50,51 +53,58 @@ export class Capture {
   get packets(): number {
     return this.#packets;
   }
-  /** Of a file with these packets. */
+  /** The size of a pcap file with the packets so far. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Ends it, unless it has ended. What was captured by then can still be read. Resolves when no tcpdump is left. */
+  /**
+   * Stops the capture, unless it has ended. The packets captured until then can still be read. Resolves when every
+   * tcpdump has exited.
+   */
   stop(): Promise<CaptureEnd> {
     return this.#finish({ reason: 'stopped', text: 'The capture was stopped.' });
   }
 
-  #end(cause: Cause): void {
+  #end(cause: EndCause): void {
     void this.#finish(cause);
   }
 
-  #finish(cause: Cause): Promise<CaptureEnd> {
+  #finish(cause: EndCause): Promise<CaptureEnd> {
     this.#cause ??= cause;
     this.#ending ??= this.#stopTaps(cause);
     return this.#ending;
   }
 
-  async #stopTaps(cause: Cause): Promise<CaptureEnd> {
+  async #stopTaps(cause: EndCause): Promise<CaptureEnd> {
     const { taps, looks } = this.parts;
     clearTimeout(this.#timer);
     looks.close();
     const results = await Promise.allSettled(taps.map((tap) => tap.stop()));
     const failure = results.find((result) => result.status === 'rejected');
-    const counts = taps.flatMap(({ dropped }) => dropped ?? []);
-    const sum = counts.reduce((a, b) => a + b, 0);
-    const dropped = sum === 0 && counts.length < taps.length ? null : sum;
+    const dropCounts = taps.flatMap(({ dropped }) => dropped ?? []);
+    const sum = dropCounts.reduce((a, b) => a + b, 0);
+    const dropped = sum === 0 && dropCounts.length < taps.length ? null : sum;
     if (failure === undefined) return { ...cause, dropped };
     return { reason: 'failed', text: `${cause.text} ${toWireError(failure.reason).message}`, dropped };
   }
 
-  /** For one reader. While it does not ask for more, the taps are paused. */
+  /**
+   * Yields the packets in batches, to a single reader. While the reader does not ask for more, the taps fill up and
+   * pause.
+   */
   async *batches(): AsyncGenerator<readonly Packet[]> {
     const { taps, changed } = this.parts;
     try {
       while (!this.#isFull) {
         const isLast = this.#cause !== null && taps.every(({ hasEnded }) => hasEnded);
         const { packets, dueIn } = takeOldest(taps, performance.now());
-        const batch = packets.filter((packet) => this.#isWanted(packet) && this.#fits(packet));
+        const batch = packets.filter((packet) => this.#isWanted(packet) && this.#countIfFits(packet));
         if (batch.length > 0) yield batch;
         if (dueIn === null && isLast) return;
         if (dueIn !== 0 && packets.length === 0) await changed(dueIn ?? 100);
-        // After a stall of this process, all taps get to read before a packet counts as overdue.
+        // Yield to the event loop, so that after a stall of this process all taps can read before a packet counts as
+        // overdue.
         await setImmediate();
       }
     } finally {
@@ -112,17 +122,17 @@ export class Capture {
     return this.#sightings?.isFirst(packet) ?? true;
   }
 
-  /** Counts a packet, if there is room for it. */
-  #fits({ bytes: { length } }: Packet): boolean {
+  /** Counts a packet if it fits within the limits, and ends the capture once a limit is reached. */
+  #countIfFits({ bytes: { length } }: Packet): boolean {
     if (this.#isFull) return false;
     const { bytes = captureLimits.bytes.usual, packets = Infinity } = this.parts.request;
     const fits = this.#bytes + pcapSizes.record + length <= bytes;
     if (fits) [this.#packets, this.#bytes] = [this.#packets + 1, this.#bytes + pcapSizes.record + length];
     this.#isFull = !fits || this.#packets === packets;
-    const limit = fits
+    const limitText = fits
       ? `limit of ${packets} ${packets === 1 ? 'packet' : 'packets'}`
       : `size limit of ${byteSize(bytes)}`;
-    if (this.#isFull) this.#end({ reason: 'limit', text: `The ${limit} was reached.` });
+    if (this.#isFull) this.#end({ reason: 'limit', text: `The ${limitText} was reached.` });
     return fits;
   }
 }

@@ -4,7 +4,10 @@ import type { Found } from '../../engines/found.ts';
 import { label } from '../../engines/labels.ts';
 import type { Origin } from './decode/tcp-flow.ts';
 
-/** A direction in which nothing arrives. Without `from`, the receiver is disconnected. */
+/**
+ * A direction of a link in which all packets are dropped. Without `from`, the receiver is disconnected from the
+ * network.
+ */
 interface Cut {
   readonly network: string;
   readonly from?: string;
@@ -12,7 +15,10 @@ interface Cut {
   readonly port?: number | undefined;
 }
 
-/** The looks at the lab that saw a cut, and those around them that did not. */
+/**
+ * When a cut existed: the first and last polls of the lab that saw it, and the polls before and after them that did
+ * not.
+ */
 interface Period {
   readonly cut: Cut;
   readonly before: Millis;
@@ -21,53 +27,56 @@ interface Period {
   after: Millis;
 }
 
-const mostPeriods = 10_000;
-/** Milliseconds by which a cut can act before the engine lists it, and afterwards. */
-const slack = 2000;
+const maxPeriods = 10_000;
+/** How long a cut can be in effect before the engine lists it, and after it stops listing it. */
+const slackMs = 2000;
 
 /**
- * The cuts that a lab had during a capture. They are only known from looks, so each begins and ends between two of
- * them.
+ * The cut links and disconnected nodes of a lab during a packet capture, used to mark messages as lost. They are only
+ * known from polls, so each cut begins and ends somewhere between two polls.
  */
 export class Cuts {
   readonly #periods: Period[] = [];
   #open = new Map<string, Period>();
-  #lastLook = -Infinity;
+  #lastPollAt = -Infinity;
 
-  /** @param look when the engine was asked, and when it responded */
-  note(found: Found, look: { readonly from: Millis; readonly to: Millis }): void {
+  /**
+   * Records the cuts that a poll of the engine found.
+   * @param poll when the engine was queried, and when it responded
+   */
+  note(found: Found, poll: { readonly from: Millis; readonly to: Millis }): void {
     const open = new Map<string, Period>();
-    for (const cut of cutsOf(found)) {
+    for (const cut of listCuts(found)) {
       const key = JSON.stringify(cut);
       const known = this.#open.get(key);
-      const period = known ?? { cut, before: this.#lastLook, first: look.to, last: look.from, after: Infinity };
-      period.last = look.from;
-      if (known === undefined && this.#periods.push(period) > mostPeriods) this.#periods.shift();
+      const period = known ?? { cut, before: this.#lastPollAt, first: poll.to, last: poll.from, after: Infinity };
+      period.last = poll.from;
+      if (known === undefined && this.#periods.push(period) > maxPeriods) this.#periods.shift();
       open.set(key, period);
     }
-    for (const [key, period] of this.#open) if (!open.has(key)) period.after = look.to;
+    for (const [key, period] of this.#open) if (!open.has(key)) period.after = poll.to;
     this.#open = open;
-    this.#lastLook = look.from;
+    this.#lastPollAt = poll.from;
   }
 
-  /** Whether a packet was sent into a cut. `maybe`: around its beginning or end. */
+  /** Whether a packet was sent into a cut. Returns `maybe` near the cut's beginning or end. */
   covers({ micros, network, from, to, ports }: Origin): 'yes' | 'maybe' | 'no' {
     const at = micros / 1000;
-    const around = this.#periods.filter(
+    const nearby = this.#periods.filter(
       ({ cut, before, after }) =>
-        at >= before - slack &&
-        at <= after + slack &&
+        at >= before - slackMs &&
+        at <= after + slackMs &&
         cut.network === network &&
         cut.to === to &&
         (cut.from ?? from) === from &&
         (cut.port === undefined || ports.includes(cut.port)),
     );
-    if (around.length === 0) return 'no';
-    return around.some(({ first, last }) => at >= first && at <= last) ? 'yes' : 'maybe';
+    if (nearby.length === 0) return 'no';
+    return nearby.some(({ first, last }) => at >= first && at <= last) ? 'yes' : 'maybe';
   }
 }
 
-function cutsOf({ nodes, networks: found }: Found): readonly Cut[] {
+function listCuts({ nodes, networks: found }: Found): readonly Cut[] {
   const networks = found.map((network) => ({ ...network, role: network.labels[label.role] ?? network.name }));
   const links = labLinks({ networks }).filter(({ loss }) => loss === 100);
   const disconnected = networks.flatMap(({ name, role }) =>

@@ -7,10 +7,10 @@ import type { Tap } from './taps/tap.ts';
 
 export interface LookOptions {
   readonly lab: string;
-  /** @throws LabError 'input/unknown' if the lab is gone | 'engine/*' */
+  /** Lists the lab's nodes and networks. @throws LabError 'input/unknown' if the lab is gone | 'engine/*' */
   readonly find: () => Promise<Found>;
   readonly points: readonly CapturePoint[];
-  /** Milliseconds between two looks. */
+  /** The interval between two polls. */
   readonly pause: number;
 }
 
@@ -20,14 +20,15 @@ interface Listeners {
 }
 
 /**
- * Looks until the end of a tap is explained: a destroy removes sidecars before their nodes. And looks after the last
- * tap was lost: a node stops before it is removed, and is removed before its lab.
+ * `unexplained`: how many polls to wait for the reason why a tap ended, since a destroy removes sidecars before their
+ * nodes. `last`: how many more polls follow the loss of the last tap, to report the final reason: a node stops before
+ * it is removed, and is removed before its lab.
  */
-const extraLooks = { unexplained: 8, last: 2 };
+const extraPolls = { unexplained: 8, last: 2 };
 
 /**
- * Asks the engine about a lab during a capture, for its cuts and for nodes that are gone. It does not start the
- * observers, whose own connections would be captured.
+ * Polls the engine during a packet capture, to learn the lab's cut links, its addresses, and which nodes are gone. It
+ * does not start the lab's observers, whose own connections would be captured.
  */
 export class LabLooks {
   readonly cuts = new Cuts();
@@ -37,29 +38,32 @@ export class LabLooks {
 
   constructor(
     private readonly options: LookOptions,
-    first: Found,
+    initial: Found,
   ) {
-    this.#found = first;
-    this.#take(first, Date.now());
+    this.#found = initial;
+    this.#record(initial, Date.now());
   }
 
-  /** The names of all nodes, as last seen. */
+  /** The names of all nodes at the last poll. */
   get nodes(): readonly string[] {
     return this.#found.nodes.map(({ node }) => node);
   }
 
-  /** The node that has this IP or Ethernet address, or had it last. */
+  /** Returns the node that has this IP or Ethernet address, or had it last. */
   readonly nodeAt = (address: string): string | undefined => this.#addresses.get(address);
 
-  #take(found: Found, askedAt: number): void {
+  #record(found: Found, queriedAt: number): void {
     this.#found = found;
-    this.cuts.note(found, { from: askedAt, to: Date.now() });
+    this.cuts.note(found, { from: queriedAt, to: Date.now() });
     for (const { node, attached, macs = {} } of found.nodes)
       for (const address of [...attached.map((one) => one.address), ...Object.values(macs)])
         this.#addresses.set(address, node);
   }
 
-  /** Stops the taps of nodes that are gone, and says when none is left. @param taps in the order of the points */
+  /**
+   * Starts polling. It stops the taps of nodes that are gone, and calls `onEnd` when none is left.
+   * @param taps in the order of the points
+   */
   follow(taps: readonly Tap[], listeners: Listeners): void {
     this.#follow(taps, listeners).catch((thrown: unknown) => {
       if (this.#closing.signal.aborted) return;
@@ -74,40 +78,40 @@ export class LabLooks {
     const losses = new Map<CapturePoint, string>();
     const unexplained = new Map<Tap, number>();
     while (losses.size < points.length) {
-      await this.#look(taps);
-      const before = new Set(losses.values());
+      await this.#poll(taps);
+      const knownLosses = new Set(losses.values());
       for (const [index, point] of points.entries()) {
         const tap = taps[index];
         if (tap === undefined || losses.has(point)) continue;
-        const loss = lossOf(point, this.#found) ?? reconnectionOf(tap);
+        const loss = lossOf(point, this.#found) ?? describeLostInterface(tap);
         if (loss !== null) {
           losses.set(point, loss);
           await tap.stop();
         } else if (tap.hasEnded) unexplained.set(tap, (unexplained.get(tap) ?? 0) + 1);
-        if (loss === null && unexplained.get(tap) === extraLooks.unexplained)
+        if (loss === null && unexplained.get(tap) === extraPolls.unexplained)
           return onEnd('failed', `The capture on ${point.node} has ended early. ${tap.complaint}`.trim());
       }
       if (losses.size < points.length)
         for (const loss of new Set(losses.values()))
-          if (!before.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
+          if (!knownLosses.has(loss)) onNote(`${loss}. The capture goes on elsewhere.`);
     }
-    for (let count = 0; count < extraLooks.last; count++) await this.#look(taps);
+    for (let count = 0; count < extraPolls.last; count++) await this.#poll(taps);
     if (this.#found.nodes.length === 0) return onEnd('gone', `${this.options.lab} was destroyed.`);
-    const last = [...losses].map(([point, loss]) => lossOf(point, this.#found) ?? loss);
-    onEnd('gone', [...new Set(last)].map((loss) => `${loss}.`).join(' '));
+    const finalLosses = [...losses].map(([point, loss]) => lossOf(point, this.#found) ?? loss);
+    onEnd('gone', [...new Set(finalLosses)].map((loss) => `${loss}.`).join(' '));
   }
 
-  async #look(taps: readonly Tap[]): Promise<void> {
+  async #poll(taps: readonly Tap[]): Promise<void> {
     const { signal } = this.#closing;
     await sleep(this.options.pause, undefined, { signal });
-    const askedAt = Date.now();
+    const queriedAt = Date.now();
     const found = await this.options.find().catch((thrown: unknown) => {
-      // A busy engine can miss a look while its streams go on.
+      // A busy engine can fail a poll while its streams continue, so ignore that as long as a tap is running.
       if (toWireError(thrown).code === 'input/unknown' || taps.every(({ hasEnded }) => hasEnded)) throw thrown;
       return null;
     });
     signal.throwIfAborted();
-    if (found !== null) this.#take(found, askedAt);
+    if (found !== null) this.#record(found, queriedAt);
   }
 
   close(): void {
@@ -115,7 +119,10 @@ export class LabLooks {
   }
 }
 
-/** A node that is back in its network before the next look has a new interface. */
-function reconnectionOf({ hasEnded, complaint, point }: Tap): string | null {
+/**
+ * Detects a node that was disconnected and reconnected between two polls, which gave it a new interface. Returns the
+ * text for that, or null.
+ */
+function describeLostInterface({ hasEnded, complaint, point }: Tap): string | null {
   return hasEnded && complaint.includes('The interface disappeared') ? `${point.node} has lost its interface` : null;
 }

@@ -20,27 +20,30 @@ export interface CaptureDeps {
   readonly labs: Pick<Labs, 'find'>;
   readonly images: Pick<Images, 'ensure'>;
   readonly recipes: Catalogue<Pick<Recipe, 'ports' | 'version'>>;
-  /** Milliseconds between two looks at the lab. Default 1000. */
+  /** The interval between two polls of the lab. Default: 1000. */
   readonly lookPause?: number;
 }
 
 export interface CaptureWork {
-  /** Only cancels the start. */
+  /** Cancels only the start, not the running capture. */
   readonly signal: AbortSignal;
-  /** Lines of the image's build, if there is one. */
+  /** Receives the output of the capture image's build, if it has to be built. */
   readonly onProgress?: (line: string) => void;
-  /** A node was left out, or is gone while others are left. */
+  /** Receives a note when a node is left out, or disappears while others remain. */
   readonly onNote: (text: string) => void;
 }
 
-/** Starts a capture, and resolves when it listens everywhere. If that fails, nothing is left running. */
+/**
+ * Starts a packet capture in a lab, and resolves when it listens on all interfaces. If that fails, nothing is left
+ * running.
+ */
 export type OpenCapture = (lab: string, request: CaptureRequest, work: CaptureWork) => Promise<Capture>;
 
-/** Seconds until tcpdump must listen. It also runs this much longer than asked, unless it is stopped. */
-const startSeconds = 120;
+/** The time for tcpdump to start listening. Its own timeout is this much longer than the requested duration. */
+const startTimeoutSeconds = 120;
 
 /**
- * See {@link OpenCapture}.
+ * Starts a packet capture, see {@link OpenCapture}.
  * @throws LabError 'input/*' | 'node/not-running' | 'command/*' | 'image/*' | 'engine/*' | 'cancelled'
  */
 export async function openCapture(
@@ -52,31 +55,36 @@ export async function openCapture(
   const { points, notes } = capturePointsOf(lab, found, request);
   const deployed = requestOf(lab, found);
   const ports = knownRecipeOf(deps.recipes, deployed, found)?.ports?.(deployed) ?? [];
-  const open = await sourcesOn(await deps.engine.of(lab), deps, request, work);
+  const openSource = await createSourceOpener(await deps.engine.of(lab), deps, request, work);
   let wake = () => {};
   const started = await Promise.allSettled(
-    points.map(async (point) => new Tap({ node: point.node, network: point.network }, await open(point), () => wake())),
+    points.map(
+      async (point) => new Tap({ node: point.node, network: point.network }, await openSource(point), () => wake()),
+    ),
   );
   const taps = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
   try {
     for (const one of started) if (one.status === 'rejected') throw one.reason;
-    await allListening(taps, work.signal);
+    await waitUntilListening(taps, work.signal);
   } catch (error) {
     await Promise.allSettled(taps.map((tap) => tap.stop()));
     throw error;
   }
   for (const note of notes) work.onNote(note);
   const looks = new LabLooks({ lab, find, points, pause: deps.lookPause ?? 1000 }, found);
-  const changed = async (most: number) => {
+  const changed = async (timeoutMs: number) => {
     const woken = deferred();
     wake = () => woken.resolve();
-    await withFallback(woken.promise, most, undefined);
+    await withFallback(woken.promise, timeoutMs, undefined);
   };
   return new Capture({ request, facts: { nodeAt: looks.nodeAt, ports }, taps, looks, changed, onNote: work.onNote });
 }
 
-/** How to listen at a point on this engine. */
-async function sourcesOn(
+/**
+ * Returns a function that starts capturing on one interface: with tcpdump in a sidecar, or at the virtual switch on
+ * engines without sidecars.
+ */
+async function createSourceOpener(
   engine: Engine,
   { images }: CaptureDeps,
   { filter = '', seconds = captureLimits.seconds.usual }: CaptureRequest,
@@ -91,10 +99,15 @@ async function sourcesOn(
     };
   const image = await images.ensure(netImage, onProgress, signal, engine);
   return ({ found: node, fullName }) => {
-    const command = tcpdumpCommand(node.macs?.[fullName] ?? 'unknown', Math.ceil(seconds) + startSeconds, filter);
-    // The signal would kill it. A tap is stopped instead, so that tcpdump says what it has dropped.
-    const never = new AbortController().signal;
-    return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, never);
+    const command = tcpdumpCommand(
+      node.macs?.[fullName] ?? 'unknown',
+      Math.ceil(seconds) + startTimeoutSeconds,
+      filter,
+    );
+    // Aborting would kill the sidecar. A tap is stopped gracefully instead, so that tcpdump reports how many packets it
+    // dropped.
+    const neverAborted = new AbortController().signal;
+    return engine.sidecars.run({ node, purpose: 'capture', image, command, needs: ['net-raw'] }, neverAborted);
   };
 }
 
@@ -110,19 +123,20 @@ const noFilters = () =>
     fix: 'Capture without one, and filter the packets with Wireshark or `tcpdump -r`.',
   });
 
-async function allListening(taps: readonly Tap[], signal: AbortSignal): Promise<void> {
-  const late = () => new LabError('command/timeout', `tcpdump did not listen within ${startSeconds} s.`);
+async function waitUntilListening(taps: readonly Tap[], signal: AbortSignal): Promise<void> {
+  const createTimeoutError = () =>
+    new LabError('command/timeout', `tcpdump did not listen within ${startTimeoutSeconds} s.`);
   const listen = async (tap: Tap) => {
-    if (!(await tap.listening)) throw refusalOf(tap);
+    if (!(await tap.listening)) throw createStartError(tap);
   };
-  await withTimeout(Promise.all(taps.map(listen)), startSeconds * 1000, late, { signal });
+  await withTimeout(Promise.all(taps.map(listen)), startTimeoutSeconds * 1000, createTimeoutError, { signal });
 }
 
 /**
- * tcpdump opens the interface first, and names it in errors about that. All its later errors before it listens are
- * about the filter.
+ * Turns the output of a tcpdump that failed to start into an error. tcpdump opens the interface first, and names it in
+ * errors about that. All its later errors before it listens are about the filter.
  */
-function refusalOf({ complaint, point }: Tap): LabError {
+function createStartError({ complaint, point }: Tap): LabError {
   const isFilter = complaint.startsWith('tcpdump: ') && !/^tcpdump: (\S+: |Couldn't )/.test(complaint);
   if (!isFilter) return new LabError('command/failed', `Cannot capture on ${point.node}.`, { detail: complaint });
   const fix = 'Filters are those of `man pcap-filter`, e.g. `tcp port 22` or `not arp`.';

@@ -3,14 +3,18 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import type { Cuts } from './cuts.ts';
 import type { SeenMessage } from './decode/tcp-flow.ts';
 
-/** TCP repairs a single loss sooner than this. */
+/** TCP recovers from a single lost segment sooner than this. */
 const stuckMicros = 500_000;
 
 /**
- * A capture sees a packet before a cut drops it, so TCP has to confirm what the links say. A message that was
- * acknowledged without being sent again has arrived, whatever they say.
+ * Returns whether a message was `lost`, `resent`, or delivered normally (null). A capture sees a packet before a cut
+ * link drops it, so a cut alone is not proof, and TCP has to confirm it. A message that was acknowledged without a
+ * retransmission has arrived, even during a cut.
  */
-function fateOf({ origin, resentMicros, ackedMicros }: SeenMessage, cuts: Pick<Cuts, 'covers'>): MessageRow['fate'] {
+function classifyDelivery(
+  { origin, resentMicros, ackedMicros }: SeenMessage,
+  cuts: Pick<Cuts, 'covers'>,
+): MessageRow['fate'] {
   if (resentMicros === null && ackedMicros !== null) return null;
   const covered = cuts.covers(origin);
   if (resentMicros === null) return covered === 'yes' ? 'lost' : null;
@@ -19,29 +23,29 @@ function fateOf({ origin, resentMicros, ackedMicros }: SeenMessage, cuts: Pick<C
 }
 
 /**
- * Rows of a sequence diagram.
- * @param messages of one service, oldest first
- * @param shown `folds`: routine messages share a row, unless they were lost or tell of a new role. `from`: the index of
- *   the first row, by default that of the last `count` rows
+ * Builds the rows of a sequence diagram from the protocol messages in a packet capture.
+ * @param messages the messages of one service, oldest first
+ * @param options `folds`: consecutive routine messages share a row, unless they were lost or announce a new role.
+ *   `from`: the index of the first row, by default that of the last `count` rows
  */
 export function sequenceOf(
   messages: readonly SeenMessage[],
   cuts: Pick<Cuts, 'covers'>,
-  shown: { readonly folds: boolean; readonly count: number; readonly from?: number | undefined },
+  options: { readonly folds: boolean; readonly count: number; readonly from?: number | undefined },
 ): Sequence {
   const rows: (MessageRow | FoldRow)[] = [];
   const roles = new Map<string, MessageRow['role']>();
   for (const seen of messages) {
     const { micros, from, to, number: packet } = seen.origin;
     const { role, ...message } = seen.message;
-    const known = roles.get(from);
-    const isNew = role !== undefined && role.text !== known?.text && role.order >= (known?.order ?? 0);
-    roles.set(from, isNew ? role : known).set(to, roles.get(to));
-    const fate = fateOf(seen, cuts);
+    const knownRole = roles.get(from);
+    const isNewRole = role !== undefined && role.text !== knownRole?.text && role.order >= (knownRole?.order ?? 0);
+    roles.set(from, isNewRole ? role : knownRole).set(to, roles.get(to));
+    const fate = classifyDelivery(seen, cuts);
     const row: MessageRow = {
       type: 'message',
       ...message,
-      ...(isNew ? { role } : {}),
+      ...(isNewRole ? { role } : {}),
       micros,
       from,
       to,
@@ -50,14 +54,14 @@ export function sequenceOf(
       ackedMicros: seen.ackedMicros,
     };
     const last = rows.at(-1);
-    if (shown.folds && last !== undefined && isRoutine(last) && isRoutine(row))
-      rows[rows.length - 1] = folded(last, row);
+    if (options.folds && last !== undefined && isRoutine(last) && isRoutine(row))
+      rows[rows.length - 1] = foldRows(last, row);
     else rows.push(row);
   }
-  const earlier = Math.min(shown.from ?? Infinity, Math.max(0, rows.length - shown.count));
+  const earlier = Math.min(options.from ?? Infinity, Math.max(0, rows.length - options.count));
   return {
     parties: [...roles.keys()].toSorted(compareNames),
-    rows: rows.slice(earlier, earlier + shown.count),
+    rows: rows.slice(earlier, earlier + options.count),
     earlier,
   };
 }
@@ -66,8 +70,8 @@ function isRoutine(row: MessageRow | FoldRow): boolean {
   return row.type === 'fold' || (row.kind === 'routine' && row.role === undefined && row.fate !== 'lost');
 }
 
-function folded(last: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
+function foldRows(last: MessageRow | FoldRow, { from, to, micros: untilMicros }: MessageRow): FoldRow {
   const { count, among } = last.type === 'fold' ? last : { count: 1, among: [last.from, last.to] };
-  const more = [from, to].filter((party) => !among.includes(party));
-  return { type: 'fold', micros: last.micros, untilMicros, count: count + 1, among: [...among, ...more] };
+  const newParties = [from, to].filter((party) => !among.includes(party));
+  return { type: 'fold', micros: last.micros, untilMicros, count: count + 1, among: [...among, ...newParties] };
 }

@@ -34,15 +34,16 @@ export interface ChallengeParts extends Pick<Backend, 'client' | 'openTrials'> {
   readonly records: ResultLines<ChallengeRecord>;
   readonly results: Results;
   readonly history: Pick<History, 'read'>;
-  /** Calls {@link Challenges.notice} in a process that outlives this one. */
+  /** Calls {@link Challenges.waitUntilNoticed} in a process that outlives this one. */
   readonly noticeLater: (lab: string) => Promise<void>;
 }
 
-type Started = { readonly lab: string; readonly runId: string };
+type StartedChallenge = { readonly lab: string; readonly runId: string };
 
 /**
- * Labs with a trouble that the learner has to find. Their state is in a file, so any process can go on with one. Its
- * `client` sees labs as they are.
+ * The service for challenges: labs with a hidden trouble that a learner has to find and repair. It deploys the lab,
+ * stages the trouble, gives hints and checks the repair. The state is in a file, so any process can continue a
+ * challenge. Its `client` sees labs as they are, with nothing concealed.
  */
 export class Challenges {
   readonly #closing = new AbortController();
@@ -62,13 +63,13 @@ export class Challenges {
     });
   }
 
-  /** Null if the lab has none. */
+  /** Returns a lab's challenge, or null if it has none. */
   of(lab: string): ChallengeView | null {
     const record = this.#store.find(lab);
     return record === undefined ? null : viewOf(record);
   }
 
-  /** Whether the status of a lab is hidden now. */
+  /** Whether a lab's status is currently hidden from the learner. */
   conceals(lab: string): boolean {
     const record = this.#store.find(lab);
     return record !== undefined && conceals(record);
@@ -80,28 +81,35 @@ export class Challenges {
   }
 
   /**
-   * Begins the deploy, and stages the trouble after it.
+   * Starts a challenge: begins the deploy, and stages the trouble in the background afterwards.
    * @throws LabError 'input/*' | 'engine/*' before anything is created
    */
-  async start({ level: askedLevel, seed: askedSeed, ...asked }: ChallengeInput): Promise<Started> {
+  async start({
+    level: requestedLevel,
+    seed: requestedSeed,
+    ...deployInput
+  }: ChallengeInput): Promise<StartedChallenge> {
     const { client, recipes, records, results } = this.parts;
-    const { recipe, recipeVersion } = readRequest(asked, { recipes, taken: [] });
+    const { recipe, recipeVersion } = readRequest(deployInput, { recipes, taken: [] });
     const subject = subjectOf(recipes, recipeOf(recipes, { recipe, recipeVersion }));
     const solved = results.lines.challenge.list().filter((one) => one.recipe === recipe && one.outcome === 'solved');
     const { level, seed, tasks } = choose(
       recipe,
       subject?.troubles ?? [],
-      { level: askedLevel, seed: askedSeed },
+      { level: requestedLevel, seed: requestedSeed },
       new Set(solved.map(({ causes }) => taskKey(causes))),
     );
     if (subject === null) throw new LabError('internal', `${recipe} has challenges, but no client.`);
     const [[{ nodes, settings }]] = tasks;
-    const { lab, runId } = await client.call('lab.deploy', { ...asked, ...shapeOf(subject.tested, nodes, settings) });
+    const { lab, runId } = await client.call('lab.deploy', {
+      ...deployInput,
+      ...shapeOf(subject.tested, nodes, settings),
+    });
     await records.add({
       lab,
       recipe,
       recipeVersion,
-      on: asked.on,
+      on: deployInput.on,
       level,
       seed,
       at: Date.now(),
@@ -123,15 +131,18 @@ export class Challenges {
     return { lab, runId };
   }
 
-  /** Replaces the lab by a new one with the same challenge. @throws LabError 'input/*' | 'engine/*' | 'lab/busy' */
-  async again(lab: string, signal: AbortSignal): Promise<Started> {
+  /**
+   * Replaces the lab with a new one that has the same challenge.
+   * @throws LabError 'input/*' | 'engine/*' | 'lab/busy'
+   */
+  async again(lab: string, signal: AbortSignal): Promise<StartedChallenge> {
     const { client, engine } = this.parts;
     const record = this.#store.need(lab);
     if (isStarting(record)) throw notReady(record);
     const { recipe, recipeVersion, on, level, seed } = record;
     const request = { recipe, ...(recipeVersion && { recipeVersion }), ...(on && { on }) };
     await client.call('lab.check', request);
-    // They would keep the new lab from getting the name.
+    // Snapshots would keep the new lab from getting the same name.
     if ((await client.call('snapshot.list', { lab })).length > 0)
       throw new LabError('input/invalid', `${lab} has snapshots, so nothing was destroyed.`, {
         field: 'lab',
@@ -145,58 +156,72 @@ export class Challenges {
     }
     await this.leave(lab);
     return this.start({ ...request, name: lab, level, seed }).catch((cause: unknown) => {
-      const { code, message, ...rest } = toWireError(cause);
+      const { code, message, ...errorDetails } = toWireError(cause);
       throw new LabError(code, `${message} The challenge had the level ${level} and the seed ${seed}.`, {
-        ...rest,
+        ...errorDetails,
         cause,
       });
     });
   }
 
   /**
-   * Waits until Quorate has seen the trouble, if it has not yet. A check must not pass only because nothing was noticed
-   * so far.
+   * Waits until Quorate has detected the staged trouble, if it has not yet. Otherwise a check could pass only because
+   * nothing has been noticed so far.
    * @throws LabError as {@link check}
    */
   async notice(lab: string, signal: AbortSignal): Promise<void> {
     const record = this.#store.needSetUp(lab);
     const { setUp } = record;
     if (setUp.noticeBy === undefined) return;
-    const isWanted = (known = this.#store.find(lab)) => known?.setUp?.noticeBy === setUp.noticeBy;
-    const found = await this.#inLab(record, signal, (subject, tested) => withWarning(subject, tested, setUp, isWanted));
-    if (found === null) await this.keepTyped(lab);
-    await this.#store.update(record, (known) => {
-      if (!isWanted(known)) return known;
-      // A learner can be quicker than the warning.
-      if (found === null && known.typed.length === 0) return { ...known, ...failure(withoutEffect()) };
-      return { ...known, setUp: { ...(found ?? setUp), noticeBy: undefined } };
+    const isSameStaging = (stored = this.#store.find(lab)) => stored?.setUp?.noticeBy === setUp.noticeBy;
+    const noticedSetUp = await this.#withTestedLab(record, signal, (subject, tested) =>
+      withWarning(subject, tested, setUp, isSameStaging),
+    );
+    if (noticedSetUp === null) await this.keepTyped(lab);
+    await this.#store.update(record, (stored) => {
+      if (!isSameStaging(stored)) return stored;
+      // No warning appeared. That only means the trouble had no effect if the learner has done nothing, since they can
+      // repair it before the warning comes.
+      if (noticedSetUp === null && stored.typed.length === 0) return { ...stored, ...toFailedState(withoutEffect()) };
+      return { ...stored, setUp: { ...(noticedSetUp ?? setUp), noticeBy: undefined } };
     });
   }
 
-  /** @throws LabError 'input/*' if the lab has no challenge that is set up; 'engine/*' */
+  /**
+   * Checks the goals against the lab, and ends the challenge as solved if all are met.
+   * @throws LabError 'input/*' if the lab has no challenge that is set up; 'engine/*'
+   */
   async check(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.notice(lab, signal);
     const record = this.#store.needSetUp(lab);
-    const goals = await this.#inLab(record, signal, (subject, tested) => check(subject, tested, record.setUp));
-    await this.#store.update(record, (known) => ({ ...known, goals, checks: known.checks + 1, checkedAt: Date.now() }));
+    const goals = await this.#withTestedLab(record, signal, (subject, tested) => check(subject, tested, record.setUp));
+    await this.#store.update(record, (stored) => ({
+      ...stored,
+      goals,
+      checks: stored.checks + 1,
+      checkedAt: Date.now(),
+    }));
     if (goals.every(({ isMet }) => isMet === true)) await this.#end(lab, 'solved');
     return viewOf(this.#store.need(lab));
   }
 
-  /** @throws LabError as {@link check} */
+  /**
+   * Reveals the next hint. The last one has the repairs for the lab's current state.
+   * @throws LabError as {@link check}
+   */
   async hint(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     if (this.#store.need(lab).hints > 0) await this.notice(lab, signal);
     const record = this.#store.needSetUp(lab);
     const hints = Math.min(record.hints + 1, hintKinds.length);
     const isLast = hints === hintKinds.length && record.state === 'running';
     const setUp = isLast
-      ? await this.#inLab(record, signal, (subject, tested) => withRepairsNow(subject, tested, record.setUp))
+      ? await this.#withTestedLab(record, signal, (subject, tested) => withRepairsNow(subject, tested, record.setUp))
       : null;
-    await this.#store.update(record, (known) => ({ ...known, hints, setUp: setUp ?? known.setUp }));
+    await this.#store.update(record, (stored) => ({ ...stored, hints, setUp: setUp ?? stored.setUp }));
     return viewOf(this.#store.need(lab));
   }
 
-  /** @throws LabError as {@link check} */
+  /** Ends the challenge unsolved. @throws LabError as {@link check} */
   async giveUp(lab: string, signal: AbortSignal): Promise<ChallengeView> {
     await this.notice(lab, signal);
     this.#store.needSetUp(lab);
@@ -204,7 +229,9 @@ export class Challenges {
     return viewOf(this.#store.need(lab));
   }
 
-  /** Forgets the challenge of a lab, if it has one. One that still runs gets a result without its cause. */
+  /**
+   * Forgets a lab's challenge, if it has one. One that is still running gets a result that does not reveal its cause.
+   */
   async leave(lab: string): Promise<void> {
     const { records, results } = this.parts;
     const record = this.#store.find(lab);
@@ -213,44 +240,44 @@ export class Challenges {
     await records.remove(lab);
   }
 
-  /** {@link leave} for a lab that is being destroyed or deployed, which a failure here must not stop. */
+  /** Like {@link leave}, but reports a failure instead of throwing, so that it cannot stop a destroy or a deploy. */
   leaveOrReport(lab: string): Promise<void> {
     return this.leave(lab).catch((error: unknown) => this.parts.results.notStored(error));
   }
 
   /**
-   * Stores what was typed and done so far, since the history of a shell goes with its node. A failure is reported, and
-   * stops nothing.
+   * Stores the learner's shell commands and actions so far, since a shell's history is removed with its node. A failure
+   * is reported, not thrown.
    */
   keepTyped(lab: string): Promise<void> {
-    return this.#keepTyped(lab).catch((error: unknown) => this.parts.results.notStored(error));
+    return this.#storeTypedCommands(lab).catch((error: unknown) => this.parts.results.notStored(error));
   }
 
-  async #keepTyped(lab: string): Promise<void> {
+  async #storeTypedCommands(lab: string): Promise<void> {
     const { engine, history } = this.parts;
     const record = this.#store.find(lab);
     if (record?.state !== 'running') return;
     const [typed, { entries }] = await Promise.all([typedSince(engine, lab, record.at), history.read(lab)]);
     const changes = entries.filter(({ startedAt }) => startedAt >= record.at);
-    const more = [
+    const newEntries = [
       ...typed.map((one) => ({ ...one, text: keptCommand(one.text) })),
       ...changes.map(({ startedAt, title }) => ({ at: startedAt, node: null, text: title })),
     ];
-    await this.#store.update(record, (known) => withTyped(known, more));
+    await this.#store.update(record, (stored) => withTyped(stored, newEntries));
   }
 
-  /** Ends what is being set up. */
+  /** Cancels the challenges that are still being set up, and waits for them. */
   async close(): Promise<void> {
     this.#closing.abort();
     await Promise.all(this.#starting);
   }
 
-  async #setUp(subject: Subject, { lab, runId }: Started, tasks: readonly Task[]): Promise<void> {
+  async #setUp(subject: Subject, { lab, runId }: StartedChallenge, tasks: readonly Task[]): Promise<void> {
     const { signal } = this.#closing;
     const record = this.#store.need(lab);
-    const change = (to: Partial<ChallengeRecord>) => this.#store.update(record, (known) => ({ ...known, ...to }));
+    const change = (to: Partial<ChallengeRecord>) => this.#store.update(record, (stored) => ({ ...stored, ...to }));
     const backend = backendOf(subject.file, this.parts);
-    // The run tells why a deploy has failed, and what can be done then.
+    // Ignore the error of a failed deploy: its run shows the cause, and what can be done.
     const isDeployed = await finished(backend, runId, signal).then(
       () => true,
       () => false,
@@ -258,11 +285,11 @@ export class Challenges {
     if (!isDeployed) return this.leave(lab);
     try {
       await change({ state: 'staging' });
-      const setUp = await this.#inLab(record, signal, (_, tested) => stage(subject.tested, tested, tasks));
+      const setUp = await this.#withTestedLab(record, signal, (_, tested) => stage(subject.tested, tested, tasks));
       await change({ state: 'running', at: Date.now(), setUp, goals: goalsOf(setUp.before) });
       if (setUp.noticeBy !== undefined) await this.parts.noticeLater(lab);
     } catch (error) {
-      await change(failure(error));
+      await change(toFailedState(error));
     }
   }
 
@@ -271,12 +298,12 @@ export class Challenges {
     const record = this.#store.need(lab);
     if (record.state !== 'running') return;
     const ended = { ...record, state, endedAt: Date.now() };
-    // The result comes first: a challenge that still runs after a kill can end again.
+    // Store the result first: if the process is killed in between, the challenge is still running and can end again.
     await this.parts.results.keep('challenge', resultOf(ended, state), { typed: ended.typed });
     await this.#store.update(record, () => ended);
   }
 
-  async #inLab<T>(
+  async #withTestedLab<T>(
     record: ChallengeRecord,
     signal: AbortSignal,
     work: (subject: Subject, lab: TestedLab) => Promise<T>,
@@ -293,7 +320,7 @@ export class Challenges {
   }
 }
 
-function failure(error: unknown): Pick<ChallengeRecord, 'state' | 'error' | 'setUp'> {
+function toFailedState(error: unknown): Pick<ChallengeRecord, 'state' | 'error' | 'setUp'> {
   const { message, detail, fix } = toWireError(error);
   return { state: 'failed', error: [message, detail?.trim(), fix].filter(Boolean).join('\n'), setUp: null };
 }

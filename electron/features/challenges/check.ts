@@ -13,18 +13,21 @@ import { whyWeaker } from './standing.ts';
 import type { Subject } from './subject.ts';
 
 /**
- * Milliseconds for a repair that was just made to take effect. It is longer than the time for which a verdict has to be
- * steady.
+ * The time for a repair that was just made to take effect. It is longer than the time for which a headline has to be
+ * stable.
  */
 const repairGraceMs = 5000;
 
 type Finding = Pick<Goal, 'isMet' | 'seen'>;
 
-const unknown: Finding = { isMet: null, seen: '' };
-const finding = (wrong: string | null): Finding => ({ isMet: wrong === null, seen: wrong ?? '' });
+const unchecked: Finding = { isMet: null, seen: '' };
+const toFinding = (problem: string | null): Finding => ({ isMet: problem === null, seen: problem ?? '' });
 
-/** What solves a challenge. Without findings, nothing is checked yet. */
-export function goalsOf({ margin }: Standing, found: Partial<Record<Goal['id'], Finding>> = {}): readonly Goal[] {
+/**
+ * Returns the three goals that solve a challenge: clients work, the fault tolerance is back, and no data is lost. A
+ * goal without a finding is unchecked.
+ */
+export function goalsOf({ margin }: Standing, findings: Partial<Record<Goal['id'], Finding>> = {}): readonly Goal[] {
   const texts = {
     client: 'A client on each node gets its work done',
     margin:
@@ -33,15 +36,18 @@ export function goalsOf({ margin }: Standing, found: Partial<Record<Goal['id'], 
         : `Every node does its part, and the lab can lose any ${margin} ${plural(margin, 'node', 'nodes')} again`,
     data: 'The data from before is still there',
   };
-  return (['client', 'margin', 'data'] as const).map((id) => ({ id, text: texts[id], ...(found[id] ?? unknown) }));
+  return (['client', 'margin', 'data'] as const).map((id) => ({ id, text: texts[id], ...(findings[id] ?? unchecked) }));
 }
 
-/** Tries the goals in the lab as it is now, however it was repaired. @throws LabError 'cancelled' | 'engine/*' */
+/**
+ * Tests a challenge's goals against the lab's current state, however the learner has repaired it.
+ * @throws LabError 'cancelled' | 'engine/*'
+ */
 export async function check(subject: Subject, lab: TestedLab, setUp: SetUp): Promise<readonly Goal[]> {
   const client = new CanaryClient(subject.tested, lab);
   const { goals } = await runScripted(client, {
     schedule: () => tryGoals(subject, client, setUp),
-    // It is the learner who ends the faults.
+    // There is nothing to undo, since the learner ends the faults. The test rows are only removed if clients work.
     undo: ({ clientsWork }) => Promise.resolve(clientsWork),
   });
   return goals;
@@ -49,43 +55,46 @@ export async function check(subject: Subject, lab: TestedLab, setUp: SetUp): Pro
 
 async function tryGoals(subject: Subject, client: CanaryClient, setUp: SetUp) {
   const { lab } = client;
-  const whyNot = () => whyWeaker(lab.view, setUp.before) ?? whyStillWrong(subject, lab, setUp);
+  const describeProblem = () => whyWeaker(lab.view, setUp.before) ?? describeRemainingTrouble(subject, lab, setUp);
   const [works] = await Promise.all([
-    worksAtOnce(client),
-    lab.until(repairGraceMs * lab.factor, () => lab.isSteady && whyNot() === null),
+    doClientsWorkImmediately(client),
+    lab.until(repairGraceMs * lab.factor, () => lab.isSteady && describeProblem() === null),
   ]);
-  // A client can need a moment to find a server that has just returned.
-  const isDone = works || (whyNot() === null && (await whyNoWork(client)) === null);
+  // Retry after a first failure, because a client can need a moment to find a server that has just returned.
+  const doClientsWork = works || (describeProblem() === null && (await whyNoWork(client)) === null);
   const writes = canWrite(lab.view, []);
   const isSplit = !writes.can && writes.cause === 'split';
-  const data = await findData(client, setUp, isDone);
+  const data = await checkEarlierData(client, setUp, doClientsWork);
   const goals = goalsOf(setUp.before, {
-    client: finding(isSplit ? 'Clients do not all write to the same copy.' : isDone ? null : 'At least one fails.'),
-    margin: finding(whyNot() ?? (lab.isSteady ? null : 'The cluster has not come to rest yet.')),
+    client: toFinding(
+      isSplit ? 'Clients do not all write to the same copy.' : doClientsWork ? null : 'At least one fails.',
+    ),
+    margin: toFinding(describeProblem() ?? (lab.isSteady ? null : 'The cluster has not come to rest yet.')),
     data,
   });
-  return { goals, clientsWork: isDone };
+  return { goals, clientsWork: doClientsWork };
 }
 
 /**
- * Some troubles take away a spare that no count shows, e.g. a second northd, and a node that was added can hide a
- * broken one in the counts.
+ * Returns a message if the trouble's warning is still there or the lab is unhealthy, and otherwise null. Counting
+ * members is not enough: some troubles remove a spare that no count shows, e.g. a second northd, and an added node can
+ * hide a broken one.
  */
-function whyStillWrong({ troubles }: Subject, { view }: TestedLab, setUp: SetUp): string | null {
-  const isLeft = setUp.troubles.some(({ cause, about }) =>
+function describeRemainingTrouble({ troubles }: Subject, { view }: TestedLab, setUp: SetUp): string | null {
+  const hasTroubleWarning = setUp.troubles.some(({ cause, about }) =>
     troubles.some((trouble) => trouble.name === cause.name && warningsAbout(view, trouble, about).length > 0),
   );
-  // A warning can lack its quote for a moment, and is then not recognized. The lab was healthy in this sense before its
-  // trouble.
+  // Also check the general health, because a warning can briefly lack its quote, and is then not recognised. The lab
+  // was healthy in this sense before its trouble.
   const isSound = whyUnhealthy({ ...view, warnings: [] }) === null;
-  return isLeft || !isSound ? 'Something is still wrong.' : null;
+  return hasTroubleWarning || !isSound ? 'Something is still wrong.' : null;
 }
 
-async function worksAtOnce(client: CanaryClient): Promise<boolean> {
+async function doClientsWorkImmediately(client: CanaryClient): Promise<boolean> {
   const { members } = client.lab;
   const [first] = members;
   if (first === undefined) return false;
-  // It makes a table again that the learner has dropped, so that the data counts as erased, and not as unknown.
+  // `prepare` recreates a table that the learner has dropped, so that the data counts as erased, and not as unknown.
   await client.run('prepare', first);
   const worksOn = async (node: string) =>
     (await client.run('write', node, { n: client.next() })).exitCode === 0 &&
@@ -93,18 +102,21 @@ async function worksAtOnce(client: CanaryClient): Promise<boolean> {
   return (await Promise.all(members.map(worksOn))).every(Boolean) && writesWorkAgain(client);
 }
 
-/** @param clientsWork if not, a list may come from a node outside the cluster, and proves no loss */
-async function findData(client: CanaryClient, { series, rows }: SetUp, clientsWork: boolean): Promise<Finding> {
+/**
+ * Checks that the rows written before the trouble still exist.
+ * @param clientsWork if false, a listing may come from a node outside the cluster, and proves no loss
+ */
+async function checkEarlierData(client: CanaryClient, { series, rows }: SetUp, clientsWork: boolean): Promise<Finding> {
   const results = await Promise.all(client.lab.members.map((node) => client.run('list', node)));
-  const lacking = results
+  const missingCounts = results
     .filter(({ exitCode }) => exitCode === 0)
     .map(({ stdout }) => readList(stdout).get(series))
-    .map((found) => rows.filter((n) => found?.has(n) !== true).length);
-  const fewest = Math.min(...lacking);
-  if (lacking.length > 0 && lacking.every((count) => count === 0)) return finding(null);
-  if (!clientsWork || fewest === 0 || lacking.length === 0)
+    .map((storedRows) => rows.filter((n) => storedRows?.has(n) !== true).length);
+  const fewestMissing = Math.min(...missingCounts);
+  if (missingCounts.length > 0 && missingCounts.every((count) => count === 0)) return toFinding(null);
+  if (!clientsWork || fewestMissing === 0 || missingCounts.length === 0)
     return { isMet: null, seen: 'Not every client can read it.' };
-  return finding(
-    `Your repair has erased data: ${fewest} of ${rows.length} entries from before ${plural(fewest, 'is', 'are')} gone.`,
+  return toFinding(
+    `Your repair has erased data: ${fewestMissing} of ${rows.length} entries from before ${plural(fewestMissing, 'is', 'are')} gone.`,
   );
 }

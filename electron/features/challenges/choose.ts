@@ -7,10 +7,10 @@ import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 /** The troubles of one challenge, in the order in which they are staged. */
 export type Task = readonly [Trouble, ...Trouble[]];
 
-/** The same text for tasks that need the same lab. */
+/** Returns a key that is equal for tasks that need the same lab: the same node count and settings. */
 export const labKeyOf = ([{ nodes = null, settings = {} }]: Task): string => JSON.stringify([nodes, settings]);
 
-/** The same text for the troubles of one task, in any order. */
+/** Returns a key that identifies a task by its troubles, in any order. */
 export const taskKey = (troubles: readonly { readonly name: string }[]): string =>
   troubles
     .map(({ name }) => name)
@@ -18,32 +18,33 @@ export const taskKey = (troubles: readonly { readonly name: string }[]): string 
     .join('+');
 
 /**
- * The challenges that the troubles of a recipe make. A seed counts in these lists, so they keep the order of the
- * troubles.
+ * Returns the challenges that a recipe's troubles make, by level. A hard one combines two troubles. A seed is an index
+ * into these lists, so they keep the order of the troubles.
  */
 export function tasksOf(troubles: readonly Trouble[]): Readonly<Record<Level, readonly Task[]>> {
   const offered = troubles.filter(({ challenge, says }) => challenge !== undefined && says !== null);
-  const at = (level: Level) => offered.filter(({ challenge }) => challenge?.level === level);
-  // The second one is staged in a lab that still takes writes, and is repaired first.
+  const withLevel = (level: Level) => offered.filter(({ challenge }) => challenge?.level === level);
+  // A hard challenge pairs a trouble that leaves writes working with an outage. The outage is staged second, while the
+  // lab still accepts writes, and is repaired first.
   const pairable = offered.filter(({ challenge }) => challenge?.alone !== true);
-  const quiet = pairable.filter(
+  const nonOutages = pairable.filter(
     ({ challenge, expect }) => challenge?.level === 'medium' && expect !== 'no-writes' && expect !== 'split',
   );
   const pairs = pairable
     .filter(({ expect }) => expect === 'no-writes')
     .flatMap((outage, index): readonly Task[] => {
-      // A script on the followers may need the server that crashes.
+      // An outage whose script runs on the followers may need the server that the first trouble makes crash.
       const needsFollowers = outage.stage.some(({ on }) => on !== 'leader');
-      const fitting = quiet
+      const compatible = nonOutages
         .filter((one) => labKeyOf([one]) === labKeyOf([outage]))
         .filter(({ says }) => !needsFollowers || says?.code !== 'replica/crashing');
-      const first = fitting[index % fitting.length];
+      const first = compatible[index % compatible.length];
       return first === undefined ? [] : [[first, outage]];
     });
-  return { easy: at('easy').map((one) => [one]), medium: at('medium').map((one) => [one]), hard: pairs };
+  return { easy: withLevel('easy').map((one) => [one]), medium: withLevel('medium').map((one) => [one]), hard: pairs };
 }
 
-/** A challenge, and those that take its place if it does no harm. */
+/** The chosen challenge (the first of `tasks`), followed by the fallbacks that take its place if it does no harm. */
 export interface Chosen {
   readonly level: Level;
   readonly seed: number;
@@ -51,21 +52,25 @@ export interface Chosen {
 }
 
 /**
- * @param solved the {@link taskKey} of those that a random seed avoids
+ * Chooses a challenge by level and seed. Without a seed, it picks a random one.
+ * @param solved the {@link getTaskKey} keys of solved challenges, which a random choice avoids
  * @throws LabError 'input/invalid' if the recipe has none of that level
  */
 export function choose(
   recipe: string,
   troubles: readonly Trouble[],
-  asked: { readonly level?: Level | undefined; readonly seed?: number | undefined },
+  requested: { readonly level?: Level | undefined; readonly seed?: number | undefined },
   solved: ReadonlySet<string>,
 ): Chosen {
   const byLevel = tasksOf(troubles);
   const offered = levels.filter((one) => byLevel[one].length > 0);
-  const level = asked.level ?? offered[0] ?? 'easy';
-  const all = byLevel[level];
-  const seed = asked.seed ?? randomSeed(all, solved);
-  const [first, ...later] = [...all.slice(seed % all.length), ...all.slice(0, seed % all.length)];
+  const level = requested.level ?? offered[0] ?? 'easy';
+  const levelTasks = byLevel[level];
+  const seed = requested.seed ?? randomSeed(levelTasks, solved);
+  const [first, ...later] = [
+    ...levelTasks.slice(seed % levelTasks.length),
+    ...levelTasks.slice(0, seed % levelTasks.length),
+  ];
   if (first !== undefined)
     return { level, seed, tasks: [first, ...later.filter((task) => labKeyOf(task) === labKeyOf(first))] };
   if (offered.length === 0)
@@ -80,8 +85,9 @@ export function choose(
 }
 
 function randomSeed(tasks: readonly Task[], solved: ReadonlySet<string>): number {
-  const open = [...tasks.entries()].flatMap(([index, task]) => (solved.has(taskKey(task)) ? [] : index));
-  const among = open.length > 0 ? open : [...tasks.keys()];
-  // A seed that is larger than the list does not tell a returning learner which one it is.
-  return (among[randomInt(Math.max(1, among.length))] ?? 0) + tasks.length * randomInt(1, 200);
+  const unsolved = [...tasks.entries()].flatMap(([index, task]) => (solved.has(taskKey(task)) ? [] : index));
+  const candidates = unsolved.length > 0 ? unsolved : [...tasks.keys()];
+  // Add a random multiple of the list's length, so that the seed does not tell a returning learner which challenge it
+  // is.
+  return (candidates[randomInt(Math.max(1, candidates.length))] ?? 0) + tasks.length * randomInt(1, 200);
 }

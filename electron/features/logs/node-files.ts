@@ -4,24 +4,24 @@ import type { Engine } from '../../engines/engine.ts';
 import type { FoundNode } from '../../engines/found.ts';
 import type { LogFile } from '../../core/recipes/log-file.ts';
 
-/** A log as a node has it now. */
+/** The current state of one log file in a node. */
 export interface NodeFile {
   readonly log: LogFile;
-  /** Changes when the log is rotated. Null if the engine does not tell it. */
+  /** The inode, which changes when the log is rotated. Null if the engine does not report it. */
   readonly inode: string | null;
   readonly size: number;
   readonly changedAt: Millis;
-  /** Its text from this byte up to `size`. */
+  /** Reads the file's text from this byte offset up to `size`. */
   readonly read: (start: number) => Promise<string>;
 }
 
 type Reader = Pick<Engine, 'exec' | 'copyEndFrom'>;
 
-/** Milliseconds for a command that only reads a file. */
-const timeout = 10_000;
+/** The timeout for a command that only reads a file. */
+const readTimeoutMs = 10_000;
 
 /**
- * Lists the logs that a running node has, with one process.
+ * Lists the log files that exist in a running node, with a single `stat` process.
  * @throws LabError 'node/not-running' | 'command/failed' | 'engine/*'
  */
 export async function filesOfRunning(
@@ -31,16 +31,16 @@ export async function filesOfRunning(
   signal: AbortSignal,
 ): Promise<readonly NodeFile[]> {
   const run = async (...command: readonly string[]) => {
-    const result = await engine.exec(id, command, { timeout: timeout * timeoutFactor, signal });
+    const result = await engine.exec(id, command, { timeout: readTimeoutMs * timeoutFactor, signal });
     if (result.timedOut)
-      throw new LabError('command/failed', `No response within ${(timeout * timeoutFactor) / 1000} s.`);
+      throw new LabError('command/failed', `No response within ${(readTimeoutMs * timeoutFactor) / 1000} s.`);
     return result;
   };
-  const listed = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...logs.map(({ path }) => path));
-  // A node does not have every log of its recipe.
-  const errors = listed.stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
+  const statResult = await run('stat', '--format=%i %s %.3Y %u %g %n', '--', ...logs.map(({ path }) => path));
+  // Missing files are no error, because a node does not have every log of its recipe.
+  const errors = statResult.stderr.split('\n').filter((line) => line !== '' && !line.includes('No such file'));
   if (errors.length > 0) throw new LabError('command/failed', errors.join(' '));
-  return listed.stdout.split('\n').flatMap((line) => {
+  return statResult.stdout.split('\n').flatMap((line) => {
     const [inode = '', size, seconds, user, group, path] = line.split(' ');
     const log = logs.find((one) => one.path === path);
     if (log === undefined) return [];
@@ -48,7 +48,7 @@ export async function filesOfRunning(
       const range = [`skip=${start}`, `count=${Number(size) - start}`, 'iflag=skip_bytes,count_bytes'];
       const dd = ['dd', `if=${path}`, ...range, 'bs=64K', 'status=none'];
       let result = await run(...dd);
-      // Root in most nodes cannot read the files of other users, but can become one of them.
+      // In most nodes, root cannot read the files of other users, but it can switch to the file's owner.
       if (result.exitCode !== 0 && user !== '0')
         result = await run('setpriv', `--reuid=${user}`, `--regid=${group}`, '--clear-groups', ...dd);
       if (result.exitCode !== 0) throw new LabError('command/failed', result.stderr.trim());
@@ -59,20 +59,20 @@ export async function filesOfRunning(
 }
 
 /**
- * Copies the last `most` bytes of each log out of a node that is stopped or paused.
- * @throws LabError 'engine/*' if its engine cannot
+ * Copies the last `maxBytes` of each log out of a node that is stopped or paused.
+ * @throws LabError 'engine/*' if its engine does not support that
  */
 export async function filesOfStopped(
   engine: Reader,
   { id, since }: FoundNode,
   logs: readonly LogFile[],
-  most: number,
+  maxBytes: number,
 ): Promise<readonly NodeFile[]> {
   const files: NodeFile[] = [];
   for (const log of logs) {
-    const end = await engine.copyEndFrom(id, log.path, most);
-    if (end === null) continue;
-    const { size, bytes } = end;
+    const tail = await engine.copyEndFrom(id, log.path, maxBytes);
+    if (tail === null) continue;
+    const { size, bytes } = tail;
     const read = (start: number) =>
       Promise.resolve(new TextDecoder().decode(bytes.subarray(bytes.length - (size - start))));
     files.push({ log, inode: null, size, changedAt: since ?? Date.now(), read });

@@ -6,81 +6,94 @@ import type { FoundNode } from '../../engines/found.ts';
 import { readLines, type LogFile, type LogMark } from '../../core/recipes/log-file.ts';
 import { filesOfRunning, filesOfStopped, type NodeFile } from './node-files.ts';
 
-/** What is new in the logs of a node. Its lines are not sorted. */
+/** The lines that were added to a node's logs since the last poll. They are not sorted. */
 export type NewLines = Omit<LogBatch, 'first' | 'files'>;
 
-/** How far a file was read. */
+/** How far a file has been read. */
 interface Position {
   readonly container: string;
   readonly inode: string | null;
-  /** Bytes, at the start of a line. */
+  /** The byte offset of the first unread line. */
   readonly offset: number;
   readonly last: LogMark | null;
 }
 
 /**
- * Reads the logs of one node again and again, and returns each line once, also if the node is stopped, replaced or
- * restored in between.
+ * Polls the log files of one node, and returns each line once, even if the node is stopped, replaced or restored in
+ * between.
  */
 export class NodeLogs {
   readonly #positions = new Map<string, Position>();
-  /** The files of a node that does not run do not change, so they are read once. */
-  #still: { readonly state: string; readonly notes: readonly LogNote[] } | null = null;
+  /** The state in which a stopped or paused node was last read. Its files do not change, so they are read only once. */
+  #lastStoppedRead: { readonly state: string; readonly notes: readonly LogNote[] } | null = null;
 
-  /** @param mostBytes of each file in one look, from its end */
+  /** @param maxBytesPerFile the most that one poll reads of each file, from its end */
   constructor(
     private readonly engine: Pick<Engine, 'exec' | 'copyEndFrom'>,
     private readonly logs: readonly LogFile[],
-    private readonly mostBytes: number,
+    private readonly maxBytesPerFile: number,
   ) {}
 
-  /** Never throws: what cannot be read is a note, and is tried again at the next look. */
+  /**
+   * Returns the new lines. It never throws: a file that cannot be read becomes a note, and is tried again at the next
+   * poll.
+   */
   async look(node: FoundNode, signal: AbortSignal): Promise<NewLines> {
     const state = node.state === 'running' ? null : `${node.id} ${node.state} ${node.since}`;
-    if (state !== null && state === this.#still?.state)
-      return { lines: [], notes: this.#still.notes, completeFrom: null };
+    if (state !== null && state === this.#lastStoppedRead?.state)
+      return { lines: [], notes: this.#lastStoppedRead.notes, completeFrom: null };
     const lines: (readonly LogLine[])[] = [];
     const notes: LogNote[] = [];
     let completeFrom: Millis | null = null;
-    const failed = (what: string, thrown: unknown) => {
+    const addFailureNote = (what: string, thrown: unknown) => {
       const text = `Cannot read ${what} of ${node.node}: ${toWireError(thrown).message}`;
       notes.push({ node: node.node, text, failed: true });
     };
     try {
       const files = await (state === null
         ? filesOfRunning(this.engine, node, this.logs, signal)
-        : filesOfStopped(this.engine, node, this.logs, this.mostBytes));
+        : filesOfStopped(this.engine, node, this.logs, this.maxBytesPerFile));
       if (files.length === 0) notes.push({ node: node.node, text: `${node.node} has no log files.`, failed: false });
       for (const file of files) {
-        const read = await this.#read(node, file).catch((thrown: unknown) => failed(file.log.path, thrown));
+        const read = await this.#read(node, file).catch((thrown: unknown) => addFailureNote(file.log.path, thrown));
         lines.push(read?.lines ?? []);
         if (read?.isCut === true) completeFrom = laterOf(completeFrom, read.lines[0]?.at ?? null);
       }
     } catch (thrown) {
-      failed('the logs', thrown);
+      addFailureNote('the logs', thrown);
     }
-    this.#still = state === null || notes.some((note) => note.failed) ? null : { state, notes };
+    this.#lastStoppedRead = state === null || notes.some((note) => note.failed) ? null : { state, notes };
     return { lines: lines.flat(), notes, completeFrom };
   }
 
   async #read({ id, node }: FoundNode, { log, inode, size, changedAt, read }: NodeFile) {
-    const known = this.#positions.get(log.name);
-    const isSame = known?.container === id && (known.inode ?? inode) === (inode ?? known.inode) && known.offset <= size;
-    const wanted = isSame ? known.offset : 0;
-    if (isSame && wanted === size) return { lines: [], isCut: false };
-    const start = Math.max(wanted, size - this.mostBytes);
+    const position = this.#positions.get(log.name);
+    const isSameFile =
+      position?.container === id && (position.inode ?? inode) === (inode ?? position.inode) && position.offset <= size;
+    const resumeOffset = isSameFile ? position.offset : 0;
+    if (isSameFile && resumeOffset === size) return { lines: [], isCut: false };
+    const start = Math.max(resumeOffset, size - this.maxBytesPerFile);
     const text = await read(start);
-    // A line that is still being written is read again.
+    // Leave an unterminated last line for the next poll, since it is still being written.
     const end = text.lastIndexOf('\n') + 1;
-    const rest = text.includes('\ufffd', end) ? '' : text.slice(end);
-    const whole = text.slice(start > wanted ? text.indexOf('\n') + 1 : 0, text.length - rest.length);
-    const all = readLines(whole, log, { node, before: isSame ? known.last : null, changedAt });
-    // A file that was restored or copied with its node begins with lines that were read already.
-    const seen = isSame ? -Infinity : (known?.last?.at ?? -Infinity);
-    const lines = all.filter(({ at }) => at > seen);
-    const last = lines.at(-1) ?? known?.last ?? null;
-    const offset = size - Buffer.byteLength(rest);
-    this.#positions.set(log.name, { container: id, inode: inode ?? (isSame ? known.inode : null), offset, last });
-    return { lines, isCut: start > wanted && lines.length === all.length };
+    const partialLine = text.includes('\ufffd', end) ? '' : text.slice(end);
+    const completeLines = text.slice(
+      start > resumeOffset ? text.indexOf('\n') + 1 : 0,
+      text.length - partialLine.length,
+    );
+    const parsedLines = readLines(completeLines, log, { node, before: isSameFile ? position.last : null, changedAt });
+    // A file that was restored or copied with its node begins with lines that were already read, so skip them by their
+    // time.
+    const lastSeenAt = isSameFile ? -Infinity : (position?.last?.at ?? -Infinity);
+    const lines = parsedLines.filter(({ at }) => at > lastSeenAt);
+    const last = lines.at(-1) ?? position?.last ?? null;
+    const offset = size - Buffer.byteLength(partialLine);
+    this.#positions.set(log.name, {
+      container: id,
+      inode: inode ?? (isSameFile ? position.inode : null),
+      offset,
+      last,
+    });
+    return { lines, isCut: start > resumeOffset && lines.length === parsedLines.length };
   }
 }

@@ -18,19 +18,24 @@ export interface LogDeps {
 }
 
 /**
- * Milliseconds between two looks. After a look that took longer, e.g. at a large lab, the pause is as long as the look.
+ * The interval between two polls. After a poll that took longer, e.g. in a large lab, the interval is as long as the
+ * poll.
  */
-const pause = 1000;
-/** Nodes that are read at the same time. */
-const together = 4;
-/** Bytes of one look, shared by all files, and the most of one file. `long` has 16 times as much. */
-const budget = { all: 8 * 2 ** 20, file: 256 * 2 ** 10 };
+const pollIntervalMs = 1000;
+/** The number of nodes that are read at the same time. */
+const concurrentNodes = 4;
+/**
+ * The most that one poll reads: `all` is shared by all files, and `file` limits each. A request with `long` gets 16
+ * times as much.
+ */
+const budgetBytes = { all: 8 * 2 ** 20, file: 256 * 2 ** 10 };
 
 /**
- * Sends the end of all logs of a lab, then what is added. It asks again and again instead of keeping `tail -F` in each
- * node: that would end up in snapshots, and could not tell where to continue after a restart.
- * @param end gets null when the lab is destroyed, or an error if it or the node does not exist
- * @returns a function that stops this
+ * Streams a lab's logs: first the end of each file, then the lines that are added. It polls instead of running
+ * `tail -F` in each node, because that process would end up in snapshots, and could not tell where to continue after a
+ * restart.
+ * @param end called with null when the lab is destroyed, or with an error if the lab or the node does not exist
+ * @returns a function that stops the stream
  */
 export function watchLogs(
   deps: LogDeps,
@@ -41,31 +46,32 @@ export function watchLogs(
   const stopping = new AbortController();
   const { signal } = stopping;
   const logs = new LabLogs(deps, input);
-  let last: Omit<LogBatch, 'first'> | null = null;
-  let told: readonly LogNote[] | null = null;
+  let previousBatch: Omit<LogBatch, 'first'> | null = null;
+  let pushedNotes: readonly LogNote[] | null = null;
   const follow = async () => {
     while (!signal.aborted) {
-      const began = Date.now();
+      const startedAt = Date.now();
       const batch = await logs.look(signal).catch((thrown: unknown) => {
         const { code, message } = toWireError(thrown);
-        if (last === null || code === 'input/unknown') throw thrown;
-        return { ...last, notes: [{ node: null, text: message, failed: true }] };
+        if (previousBatch === null || code === 'input/unknown') throw thrown;
+        return { ...previousBatch, notes: [{ node: null, text: message, failed: true }] };
       });
-      // A node that is being stopped or replaced cannot be read for a moment.
-      const notes = batch.notes.filter(({ node }) => last?.notes.some((one) => one.node === node) !== false);
-      const isNews = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(told);
-      if (isNews && !signal.aborted) push({ ...batch, notes, first: last === null });
-      [last, told] = [{ ...batch, lines: [] }, notes];
-      await sleep(Math.max(pause, Date.now() - began), undefined, { signal });
+      // Only report a node's note if the previous poll had one too, since a node that is being stopped or replaced is
+      // briefly unreadable.
+      const notes = batch.notes.filter(({ node }) => previousBatch?.notes.some((one) => one.node === node) !== false);
+      const hasChanges = batch.lines.length > 0 || JSON.stringify(notes) !== JSON.stringify(pushedNotes);
+      if (hasChanges && !signal.aborted) push({ ...batch, notes, first: previousBatch === null });
+      [previousBatch, pushedNotes] = [{ ...batch, lines: [] }, notes];
+      await sleep(Math.max(pollIntervalMs, Date.now() - startedAt), undefined, { signal });
     }
   };
   follow().catch((thrown: unknown) => {
-    if (!signal.aborted) end(last === null ? toWireError(thrown) : null);
+    if (!signal.aborted) end(previousBatch === null ? toWireError(thrown) : null);
   });
   return () => stopping.abort();
 }
 
-/** The logs of all nodes of a lab, or of one. */
+/** Polls the logs of all nodes of a lab, or of one node, and merges their lines by time. */
 export class LabLogs {
   readonly #nodes = new Map<string, NodeLogs>();
 
@@ -74,29 +80,29 @@ export class LabLogs {
     private readonly input: TopicInput<'logs'>,
   ) {}
 
-  /** What was added since the last look. @throws LabError 'input/unknown' | 'engine/unreachable' */
+  /** Returns the lines that were added since the last poll. @throws LabError 'input/unknown' | 'engine/unreachable' */
   async look(signal: AbortSignal): Promise<Omit<LogBatch, 'first'>> {
     const { lab, node: only, long } = this.input;
     const found = await this.deps.labs.find(lab);
     const { logs = [] } = recipeOf(this.deps.recipes, requestOf(lab, found), found);
-    const all = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
-    const nodes = all.filter(({ node }) => node === (only ?? node));
-    // A node that was there can be missing for a moment, while it is restored.
-    if (only !== undefined && nodes.length === 0 && !this.#nodes.has(only)) throw unknownNode(lab, only, all);
-    const share = Math.floor(Math.min(budget.file, budget.all / (nodes.length * logs.length)));
-    const look = (node: FoundNode) => {
-      const reader = this.#nodes.get(node.node) ?? new NodeLogs(this.deps.engine, logs, share * (long ? 16 : 1));
+    const allNodes = found.nodes.toSorted((a, b) => compareNames(a.node, b.node));
+    const nodes = allNodes.filter(({ node }) => node === (only ?? node));
+    // A node that was seen before is no error, because it can be missing briefly while it is restored.
+    if (only !== undefined && nodes.length === 0 && !this.#nodes.has(only)) throw unknownNode(lab, only, allNodes);
+    const bytesPerFile = Math.floor(Math.min(budgetBytes.file, budgetBytes.all / (nodes.length * logs.length)));
+    const pollNode = (node: FoundNode) => {
+      const reader = this.#nodes.get(node.node) ?? new NodeLogs(this.deps.engine, logs, bytesPerFile * (long ? 16 : 1));
       this.#nodes.set(node.node, reader);
       return reader.look(node, signal);
     };
-    const read: NewLines[] = [];
-    for (let at = 0; at < nodes.length; at += together)
-      read.push(...(await Promise.all(nodes.slice(at, at + together).map(look))));
+    const results: NewLines[] = [];
+    for (let index = 0; index < nodes.length; index += concurrentNodes)
+      results.push(...(await Promise.all(nodes.slice(index, index + concurrentNodes).map(pollNode))));
     return {
-      lines: byTime(read.flatMap(({ lines }) => lines)),
+      lines: byTime(results.flatMap(({ lines }) => lines)),
       files: logs.map(({ name }) => name),
-      notes: read.flatMap(({ notes }) => notes),
-      completeFrom: read.map(({ completeFrom }) => completeFrom).reduce(laterOf, null),
+      notes: results.flatMap(({ notes }) => notes),
+      completeFrom: results.map(({ completeFrom }) => completeFrom).reduce(laterOf, null),
     };
   }
 }

@@ -1,12 +1,12 @@
 import ipaddr from 'ipaddr.js';
 
-/** The headers of an Ethernet frame, as far as they can be read. */
-export type Headers = Ends & (Tcp | Udp | Other);
+/** The headers of a captured Ethernet frame, as far as they can be parsed. */
+export type Headers = Endpoints & (Tcp | Udp | Other);
 
-interface Ends {
+interface Endpoints {
   readonly fromMac: string;
   readonly toMac: string;
-  /** IP addresses, also those that ARP is about. Otherwise the Ethernet addresses. */
+  /** The IP addresses, or for ARP the sender and target addresses. Otherwise the Ethernet addresses. */
   readonly from: string;
   readonly to: string;
 }
@@ -20,9 +20,9 @@ interface Ports {
 export interface Tcp extends Ports {
   readonly type: 'TCP';
   readonly seq: number;
-  /** Null without the flag ACK. */
+  /** The acknowledgement number. Null without the ACK flag. */
   readonly ack: number | null;
-  /** The one that matters most. */
+  /** The most significant of the segment's flags. */
   readonly flag: 'RST' | 'SYN' | 'FIN' | null;
 }
 
@@ -37,57 +37,62 @@ interface Other {
   readonly text: string;
 }
 
-type Inside = Partial<Pick<Ends, 'from' | 'to'>> & (Tcp | Udp | Other);
+type EthernetPayload = Partial<Pick<Endpoints, 'from' | 'to'>> & (Tcp | Udp | Other);
 
 const other = (protocol: string, text = ''): Other => ({ type: 'other', protocol, text });
-const short = (protocol: string) => other(protocol, 'incomplete header');
-const macAt = (bytes: Buffer, at: number) => bytes.toString('hex', at, at + 6).replace(/..(?!$)/g, '$&:');
-const ipv4At = (bytes: Buffer, at: number) => bytes.subarray(at, at + 4).join('.');
-const ipv6At = (bytes: Buffer, at: number) => ipaddr.fromByteArray([...bytes.subarray(at, at + 16)]).toString();
+const truncated = (protocol: string) => other(protocol, 'incomplete header');
+const readMac = (bytes: Buffer, offset: number) => bytes.toString('hex', offset, offset + 6).replace(/..(?!$)/g, '$&:');
+const readIpv4Address = (bytes: Buffer, offset: number) => bytes.subarray(offset, offset + 4).join('.');
+const readIpv6Address = (bytes: Buffer, offset: number) =>
+  ipaddr.fromByteArray([...bytes.subarray(offset, offset + 16)]).toString();
 
-/** Accepts any bytes. Checksums are ignored, because virtual interfaces do not fill them in. */
+/**
+ * Parses the Ethernet, ARP, IP, TCP, UDP and ICMP headers of a frame. It never throws, whatever the bytes are.
+ * Checksums are ignored, because virtual interfaces do not fill them in.
+ */
 export function readHeaders(frame: Buffer): Headers {
-  const [toMac, fromMac] = [macAt(frame, 0), macAt(frame, 6)];
+  const [toMac, fromMac] = [readMac(frame, 0), readMac(frame, 6)];
   return { fromMac, toMac, from: fromMac, to: toMac, ...readEthernet(frame) };
 }
 
-function readEthernet(frame: Buffer): Inside {
-  let at = 12;
-  // Tags of VLANs.
-  while (frame.length >= at + 2 && [0x8100, 0x88a8].includes(frame.readUInt16BE(at))) at += 4;
-  if (frame.length < at + 2) return short('Ethernet');
-  const [type, rest] = [frame.readUInt16BE(at), frame.subarray(at + 2)];
-  if (type === 0x0800) return readIpv4(rest);
-  if (type === 0x86dd) return readIpv6(rest);
-  return type === 0x0806 ? readArp(rest) : other('Ethernet', `type 0x${type.toString(16).padStart(4, '0')}`);
+function readEthernet(frame: Buffer): EthernetPayload {
+  let offset = 12;
+  // Skip VLAN tags.
+  while (frame.length >= offset + 2 && [0x8100, 0x88a8].includes(frame.readUInt16BE(offset))) offset += 4;
+  if (frame.length < offset + 2) return truncated('Ethernet');
+  const [type, payload] = [frame.readUInt16BE(offset), frame.subarray(offset + 2)];
+  if (type === 0x0800) return readIpv4(payload);
+  if (type === 0x86dd) return readIpv6(payload);
+  return type === 0x0806 ? readArp(payload) : other('Ethernet', `type 0x${type.toString(16).padStart(4, '0')}`);
 }
 
-function readArp(bytes: Buffer): Inside {
-  if (bytes.length < 28) return short('ARP');
-  const [from, to] = [ipv4At(bytes, 14), ipv4At(bytes, 24)];
-  const text = bytes.readUInt16BE(6) === 1 ? `who has ${to}` : `${from} is at ${macAt(bytes, 8)}`;
+function readArp(bytes: Buffer): EthernetPayload {
+  if (bytes.length < 28) return truncated('ARP');
+  const [from, to] = [readIpv4Address(bytes, 14), readIpv4Address(bytes, 24)];
+  const text = bytes.readUInt16BE(6) === 1 ? `who has ${to}` : `${from} is at ${readMac(bytes, 8)}`;
   return { from, to, ...other('ARP', text) };
 }
 
-function readIpv4(bytes: Buffer): Inside {
+function readIpv4(bytes: Buffer): EthernetPayload {
   const headerLength = ((bytes[0] ?? 0) & 0x0f) * 4;
-  if (headerLength < 20 || bytes.length < headerLength) return short('IPv4');
-  const ends = { from: ipv4At(bytes, 12), to: ipv4At(bytes, 16) };
-  if ((bytes.readUInt16BE(6) & 0x1fff) !== 0) return { ...ends, ...other('IPv4', 'fragment') };
-  // Short frames are padded. The length is 0 in a segment of more than 64 KiB, which is split later.
-  const rest = bytes.subarray(headerLength, bytes.readUInt16BE(2) || bytes.length);
-  return { ...ends, ...readTransport(bytes.readUInt8(9), rest) };
+  if (headerLength < 20 || bytes.length < headerLength) return truncated('IPv4');
+  const endpoints = { from: readIpv4Address(bytes, 12), to: readIpv4Address(bytes, 16) };
+  if ((bytes.readUInt16BE(6) & 0x1fff) !== 0) return { ...endpoints, ...other('IPv4', 'fragment') };
+  // Use the total length, because short frames are padded. It is 0 in a segment of more than 64 KiB, which is split
+  // later.
+  const payload = bytes.subarray(headerLength, bytes.readUInt16BE(2) || bytes.length);
+  return { ...endpoints, ...readTransport(bytes.readUInt8(9), payload) };
 }
 
-function readIpv6(bytes: Buffer): Inside {
-  if (bytes.length < 40) return short('IPv6');
-  const rest = bytes.subarray(40, 40 + bytes.readUInt16BE(4));
-  // Multicast reports have options for every hop before their own header.
-  const hasOptions = bytes[6] === 0 && rest.length >= 8;
+function readIpv6(bytes: Buffer): EthernetPayload {
+  if (bytes.length < 40) return truncated('IPv6');
+  const payload = bytes.subarray(40, 40 + bytes.readUInt16BE(4));
+  // Multicast reports have a hop-by-hop options header before their own.
+  const hasOptions = bytes[6] === 0 && payload.length >= 8;
   const inside = hasOptions
-    ? readTransport(rest.readUInt8(0), rest.subarray(8 + 8 * rest.readUInt8(1)))
-    : readTransport(bytes.readUInt8(6), rest);
-  return { from: ipv6At(bytes, 8), to: ipv6At(bytes, 24), ...inside };
+    ? readTransport(payload.readUInt8(0), payload.subarray(8 + 8 * payload.readUInt8(1)))
+    : readTransport(bytes.readUInt8(6), payload);
+  return { from: readIpv6Address(bytes, 8), to: readIpv6Address(bytes, 24), ...inside };
 }
 
 const icmpTypes: Readonly<Record<number, string>> = {
@@ -108,26 +113,26 @@ const icmp6Types: Readonly<Record<number, string>> = {
 
 function readTransport(protocol: number, bytes: Buffer): Tcp | Udp | Other {
   if (protocol === 6) return readTcp(bytes);
-  if (protocol === 17) return bytes.length < 8 ? short('UDP') : { type: 'UDP', ...portsOf(bytes, 8) };
+  if (protocol === 17) return bytes.length < 8 ? truncated('UDP') : { type: 'UDP', ...readPorts(bytes, 8) };
   if (protocol !== 1 && protocol !== 58) return other('IP', `protocol ${protocol}`);
   const [name, types] = protocol === 1 ? ['ICMP', icmpTypes] : ['ICMPv6', icmp6Types];
   const [type] = bytes;
-  return type === undefined ? short(name) : other(name, types[type] ?? `type ${type}`);
+  return type === undefined ? truncated(name) : other(name, types[type] ?? `type ${type}`);
 }
 
 function readTcp(bytes: Buffer): Tcp | Other {
   const headerLength = ((bytes[12] ?? 0) >> 4) * 4;
-  if (headerLength < 20 || bytes.length < headerLength) return short('TCP');
+  if (headerLength < 20 || bytes.length < headerLength) return truncated('TCP');
   const has = (bit: number) => (bytes.readUInt8(13) & bit) !== 0;
   return {
     type: 'TCP',
-    ...portsOf(bytes, headerLength),
+    ...readPorts(bytes, headerLength),
     seq: bytes.readUInt32BE(4),
     ack: has(0x10) ? bytes.readUInt32BE(8) : null,
     flag: has(0x04) ? 'RST' : has(0x02) ? 'SYN' : has(0x01) ? 'FIN' : null,
   };
 }
 
-function portsOf(bytes: Buffer, headerLength: number): Ports {
+function readPorts(bytes: Buffer, headerLength: number): Ports {
   return { fromPort: bytes.readUInt16BE(0), toPort: bytes.readUInt16BE(2), payload: bytes.subarray(headerLength) };
 }

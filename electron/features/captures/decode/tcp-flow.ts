@@ -3,31 +3,36 @@ import type { KnownPort, MessageReader } from '../../../core/recipes/known-port.
 import type { Tcp } from './headers.ts';
 import { TcpStream, type Piece } from './tcp-stream.ts';
 
-/** The packet with the end of a message. */
+/** The packet that contained the end of a protocol message. */
 export interface Origin extends Omit<PacketRow, 'bytes' | 'text'> {
   readonly ports: readonly [from: number, to: number];
 }
 
-/** A message with what TCP tells about it, which changes with later packets. */
+/** A protocol message in a capture, with its retransmission and acknowledgement times, which later packets update. */
 export interface SeenMessage {
   readonly message: Message;
   readonly origin: Origin;
-  /** When it was last sent again. */
+  /** When the message was last retransmitted, or null. */
   resentMicros: number | null;
   ackedMicros: number | null;
 }
 
-/** Messages that wait for their acknowledgement. A filter can hide all acknowledgements. */
-const mostUnacked = 256;
+/**
+ * The maximum number of messages that wait for their acknowledgement. A capture filter can hide all acknowledgements.
+ */
+const maxUnackedMessages = 256;
 /** A segment that is further than this from the last one belongs to another connection between the same ports. */
-const farthest = 2 ** 28;
+const maxSequenceDistanceBytes = 2 ** 28;
 
-/** One direction of a TCP connection, and the messages in it. */
+/**
+ * One direction of a captured TCP connection. It reassembles the stream, parses the protocol messages in it, and tracks
+ * their retransmissions and acknowledgements.
+ */
 export class TcpFlow {
   readonly #stream: TcpStream<Origin>;
   #reader: MessageReader | null = null;
   #unacked: { readonly end: number; readonly seen: SeenMessage }[] = [];
-  #end = 0;
+  #lastSegmentEnd = 0;
   #isTls = false;
 
   constructor(
@@ -37,32 +42,37 @@ export class TcpFlow {
     this.#stream = new TcpStream(dataSeq(first));
   }
 
-  /** Whether a segment has begun like a record of TLS. */
+  /** Whether any segment began like a TLS record. */
   get isTls(): boolean {
     return this.#isTls;
   }
 
-  /** False if this segment is of a new connection. */
+  /** Whether a segment belongs to this connection, and not to a new one between the same ports. */
   owns(tcp: Tcp): boolean {
     if (tcp.flag === 'SYN') return dataSeq(tcp) === this.#stream.firstSeq;
-    return tcp.flag === 'RST' || Math.abs(this.#stream.positionOf(tcp.seq) - this.#end) < farthest;
+    return (
+      tcp.flag === 'RST' || Math.abs(this.#stream.positionOf(tcp.seq) - this.#lastSegmentEnd) < maxSequenceDistanceBytes
+    );
   }
 
-  /** Takes a segment of this direction. */
+  /**
+   * Processes a segment in this direction. Returns whether it is a retransmission, and the messages that it completes.
+   */
   send(tcp: Tcp, origin: Origin): { readonly isRepeat: boolean; readonly messages: readonly SeenMessage[] } {
     const { payload } = tcp;
     const seq = dataSeq(tcp);
     if (payload.length === 0 || tcp.flag === 'RST') return { isRepeat: false, messages: [] };
     const isRepeat = this.#stream.has(seq);
     const start = this.#stream.positionOf(seq);
-    this.#end = start + payload.length;
+    this.#lastSegmentEnd = start + payload.length;
     this.#isTls ||= beginsTlsRecord(payload);
     if (isRepeat)
-      for (const { end, seen } of this.#unacked) if (start < end && end <= this.#end) seen.resentMicros = origin.micros;
+      for (const { end, seen } of this.#unacked)
+        if (start < end && end <= this.#lastSegmentEnd) seen.resentMicros = origin.micros;
     return { isRepeat, messages: this.#read(this.#stream.push(seq, payload, origin)) };
   }
 
-  /** Takes an acknowledgement from the other direction. Returns the messages that had waited behind a gap. */
+  /** Processes an acknowledgement from the other direction. Returns the messages that had waited behind a gap. */
   acknowledge(ack: number, micros: number): readonly SeenMessage[] {
     const messages = this.#read(this.#stream.acknowledge(ack));
     const acked = this.#stream.positionOf(ack);
@@ -72,23 +82,26 @@ export class TcpFlow {
   }
 
   #read(pieces: readonly Piece<Origin>[]): readonly SeenMessage[] {
-    const open = this.known?.messages;
-    if (open === undefined || this.#isTls) return [];
+    const createReader = this.known?.messages;
+    if (createReader === undefined || this.#isTls) return [];
     return pieces.flatMap(({ bytes, end, followsGap, tag: origin }) => {
-      if (this.#reader === null || followsGap) this.#reader = open();
+      if (this.#reader === null || followsGap) this.#reader = createReader();
       return this.#reader.push(bytes).map((message) => {
         const seen = { message, origin, resentMicros: null, ackedMicros: null };
-        if (this.#unacked.push({ end, seen }) > mostUnacked) this.#unacked.shift();
+        if (this.#unacked.push({ end, seen }) > maxUnackedMessages) this.#unacked.shift();
         return seen;
       });
     });
   }
 }
 
-/** SYN counts as a byte before the data. */
+/** Returns the sequence number of a segment's first data byte. A SYN counts as one byte before the data. */
 const dataSeq = ({ seq, flag }: Tcp) => (flag === 'SYN' ? (seq + 1) >>> 0 : seq);
 
-/** A type from 20 to 23, a version from 3.1 to 3.3, and a possible length (RFC 8446, section 5). */
+/**
+ * Whether the payload starts with a TLS record header: a type from 20 to 23, a version from 3.1 to 3.3, and a possible
+ * length (RFC 8446, section 5).
+ */
 function beginsTlsRecord(payload: Buffer): boolean {
   const [type = 0, major, minor = 0] = payload;
   const isHeader = payload.length >= 5 && type >= 20 && type <= 23 && major === 3 && minor >= 1 && minor <= 3;

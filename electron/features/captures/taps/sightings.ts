@@ -1,32 +1,34 @@
 import type { Frame } from '../../../lib/pcap.ts';
 
-/** Microseconds. A bridge needs far less to pass a frame on. */
-const window = 250_000;
-/** Enough for the headers of TCP inside a tunnel. */
+/** Identical frames within this time can be the same frame. A bridge needs far less to forward one. */
+const sameFrameWindowMicros = 250_000;
+/** The length of the prefix that identifies a frame. It is enough for the TCP header inside a tunnel. */
 const comparedBytes = 160;
-const mostFrames = 20_000;
+const maxFramesPerGeneration = 20_000;
 
 interface Entry {
   micros: number;
-  /** How often it was passed on, and how often each node has seen it. */
+  /** `passed`: how many copies of the frame were passed on. `seen`: how many each node has captured. */
   passed: number;
   readonly seen: Map<string, number>;
 }
 
 /**
- * A frame between two captured nodes is seen by both. This tells the first sighting from the others, and from a frame
- * that is really sent twice.
+ * Removes duplicates from a packet capture: a frame between two captured nodes is seen by both. A frame that is really
+ * sent twice is passed on twice, because one node then sees it twice.
  */
 export class Sightings {
   #recent = new Map<string, Entry>();
   #older = new Map<string, Entry>();
 
+  /** Records a captured frame, and returns false if another node has already reported it. */
   isFirst({ bytes, length, micros, node }: Frame & { readonly node: string }): boolean {
     const key = `${length} ${bytes.toString('latin1', 0, comparedBytes)}`;
-    const known = this.#recent.get(key) ?? this.#older.get(key);
-    const isSame = known !== undefined && Math.abs(micros - known.micros) <= window;
-    const entry = isSame ? known : { micros, passed: 0, seen: new Map<string, number>() };
-    if (this.#recent.size >= mostFrames) [this.#older, this.#recent] = [this.#recent, new Map<string, Entry>()];
+    const earlier = this.#recent.get(key) ?? this.#older.get(key);
+    const isSame = earlier !== undefined && Math.abs(micros - earlier.micros) <= sameFrameWindowMicros;
+    const entry = isSame ? earlier : { micros, passed: 0, seen: new Map<string, number>() };
+    if (this.#recent.size >= maxFramesPerGeneration)
+      [this.#older, this.#recent] = [this.#recent, new Map<string, Entry>()];
     this.#recent.set(key, entry);
     const count = (entry.seen.get(node) ?? 0) + 1;
     entry.seen.set(node, count);

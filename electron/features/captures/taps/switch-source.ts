@@ -2,7 +2,10 @@ import type { Readable } from 'node:stream';
 import { Demux } from '../../../engines/commands/demux.ts';
 import type { TapSource } from './tap.ts';
 
-/** Makes a source of a stream of `EngineNetworks.tap`. It must get its listeners at once. */
+/**
+ * Adapts a stream from `EngineNetworks.tap`, which captures at the switch of virtual machines, to the interface of a
+ * tcpdump sidecar. The caller must attach its listeners at once, or data is lost.
+ */
 export function switchSource(stream: Readable): TapSource {
   const listeners: Record<'stdout' | 'stderr', (bytes: Uint8Array) => void> = { stdout: () => {}, stderr: () => {} };
   const demux = new Demux((name, bytes) => listeners[name](bytes));
@@ -14,7 +17,7 @@ export function switchSource(stream: Readable): TapSource {
     onEnd: (listener) => stream.once('close', () => listener(null)),
     pause: () => stream.pause(),
     resume: () => stream.resume(),
-    // The count of dropped frames comes behind those that wait.
+    // Close after a delay, because the count of dropped frames arrives after the frames that are still queued.
     endInput: () => setTimeout(() => stream.destroy(), 300),
     kill: async () => void stream.destroy(),
   };

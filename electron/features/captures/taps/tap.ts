@@ -3,44 +3,47 @@ import { deferred } from '../../../lib/deferred.ts';
 import { PcapReader, type Frame } from '../../../lib/pcap.ts';
 import { withFallback } from '../../../lib/with-timeout.ts';
 
-/** An interface of a node. */
+/** A node's network interface. */
 export interface TapPoint {
   readonly node: string;
-  /** `NetworkView.role`. */
+  /** The network's role, as in `NetworkView.role`. */
   readonly network: string;
 }
 
-/** A frame, and where it was seen. */
+/** A frame, and the interface on which it was captured. */
 export type Packet = Frame & TapPoint;
 
-/** A program that prints pcap and ends with its input. Its other output is that of tcpdump. */
+/** A process that writes pcap to stdout, and exits when its input is closed. Its stderr has the format of tcpdump's. */
 export type TapSource = Omit<Attached, 'write' | 'resize'>;
 
 /**
- * Bytes that wait for the reader. Beyond that the source is paused, and it is the kernel that drops packets and counts
- * them.
+ * The limit for frames that wait for the reader. Beyond it the source is paused, so that the kernel drops packets and
+ * counts them.
  */
-const mostWaiting = 4 * 2 ** 20;
-/** What a waiting frame costs apart from its bytes. */
-const frameOverhead = 200;
-/** Milliseconds that a source gets to print the rest and its statistics. */
-const grace = 5000;
+const maxQueuedBytes = 4 * 2 ** 20;
+/** The memory that a queued frame costs in addition to its bytes. */
+const frameOverheadBytes = 200;
+/** The time that a stopped source gets to write its remaining frames and its statistics. */
+const stopGraceMs = 5000;
 
-/** The frames of one interface, until they are taken. */
+/**
+ * Reads the pcap output of the capture on one interface, and queues the frames until they are taken. It pauses its
+ * source when the queue is full.
+ */
 export class Tap {
-  /** The frame at `#first` is the oldest that waits. */
+  /** The queued frames. The oldest is at `#headIndex`. */
   #queue: { readonly packet: Packet; readonly arrivedAt: number }[] = [];
-  #first = 0;
-  #bytes = 0;
+  #headIndex = 0;
+  #queuedBytes = 0;
   #isPaused = false;
   #hasEnded = false;
   #stopping: Promise<void> | null = null;
-  #output = '';
+  #stderr = '';
   #failure: string | null = null;
   readonly #listening = deferred<boolean>();
   readonly #ended = deferred();
 
-  /** @param onChange called when frames have arrived, and at the end */
+  /** @param onChange called when frames have arrived, and when the source exits */
   constructor(
     readonly point: TapPoint,
     private readonly source: TapSource,
@@ -51,7 +54,7 @@ export class Tap {
       if (this.#failure === null) this.#read(reader, bytes);
       onChange();
     });
-    source.onError((bytes) => (this.#output = (this.#output + Buffer.from(bytes).toString()).slice(-4000)));
+    source.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
     source.onEnd(() => {
       this.#hasEnded = true;
       this.#listening.resolve(false);
@@ -65,19 +68,19 @@ export class Tap {
     try {
       for (const frame of reader.push(bytes)) {
         this.#queue.push({ packet: { ...frame, ...this.point }, arrivedAt });
-        this.#bytes += frame.bytes.length + frameOverhead;
+        this.#queuedBytes += frame.bytes.length + frameOverheadBytes;
       }
     } catch (error) {
       this.#failure = (error as Error).message;
       this.source.endInput();
     }
     if (reader.hasBegun) this.#listening.resolve(true);
-    if (this.#bytes <= mostWaiting || this.#isPaused || this.#stopping !== null) return;
+    if (this.#queuedBytes <= maxQueuedBytes || this.#isPaused || this.#stopping !== null) return;
     this.#isPaused = true;
     this.source.pause();
   }
 
-  /** False if the source has ended before it listened. */
+  /** Resolves to true once the source is listening, or to false if it exits before that. */
   get listening(): Promise<boolean> {
     return this.#listening.promise;
   }
@@ -87,26 +90,27 @@ export class Tap {
   get isFull(): boolean {
     return this.#isPaused;
   }
-  /** The oldest frame, and when it arrived here by `performance.now()`. */
+  /** The oldest queued frame, and when it arrived in this process, by `performance.now()`. */
   get head(): { readonly packet: Packet; readonly arrivedAt: number } | undefined {
-    return this.#queue[this.#first];
+    return this.#queue[this.#headIndex];
   }
-  /** What the source has complained about, without its greeting and statistics. */
+  /** The source's error messages, without its banner and statistics. */
   get complaint(): string {
-    const lines = this.#output.split('\n').filter((line) => !/^(tcpdump: listening on|\d+ packets? )/.test(line));
+    const lines = this.#stderr.split('\n').filter((line) => !/^(tcpdump: listening on|\d+ packets? )/.test(line));
     return this.#failure ?? lines.join('\n').trim();
   }
-  /** Null until the source has said it. */
+  /** The number of frames that the kernel or switch dropped. Null until the source has reported it. */
   get dropped(): number | null {
-    const [, count] = [...this.#output.matchAll(/^(\d+) packets? dropped by (?:kernel|switch)$/gm)].at(-1) ?? [];
+    const [, count] = [...this.#stderr.matchAll(/^(\d+) packets? dropped by (?:kernel|switch)$/gm)].at(-1) ?? [];
     return count === undefined ? null : Number(count);
   }
 
   /** Removes {@link head}. */
   shift(): void {
-    this.#bytes -= (this.head?.packet.bytes.length ?? 0) + frameOverhead;
-    if (++this.#first * 2 >= this.#queue.length) [this.#queue, this.#first] = [this.#queue.slice(this.#first), 0];
-    if (this.#bytes < mostWaiting / 2) this.#resume();
+    this.#queuedBytes -= (this.head?.packet.bytes.length ?? 0) + frameOverheadBytes;
+    if (++this.#headIndex * 2 >= this.#queue.length)
+      [this.#queue, this.#headIndex] = [this.#queue.slice(this.#headIndex), 0];
+    if (this.#queuedBytes < maxQueuedBytes / 2) this.#resume();
   }
 
   #resume(): void {
@@ -114,7 +118,7 @@ export class Tap {
     this.#isPaused = false;
   }
 
-  /** Ends the source. What it has printed by then can still be taken. */
+  /** Stops the source. The frames that it has written by then can still be taken. */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop();
     return this.#stopping;
@@ -123,7 +127,7 @@ export class Tap {
   async #stop(): Promise<void> {
     if (!this.#hasEnded) this.source.endInput();
     this.#resume();
-    await withFallback(this.#ended.promise, grace, undefined);
+    await withFallback(this.#ended.promise, stopGraceMs, undefined);
     try {
       if (!this.#hasEnded) await this.source.kill();
     } finally {

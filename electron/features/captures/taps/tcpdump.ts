@@ -1,10 +1,13 @@
 /**
- * The interface is found by its Ethernet address: its name changes when the node is reconnected, and a bridge in the
- * node can have taken its IP address. Such a bridge can also copy the Ethernet address, but has no peer (`@`), so it
- * comes last.
+ * Runs tcpdump. Arguments: the interface's Ethernet address, the timeout in seconds, and the filter.
  *
- * The end of the input stops tcpdump, also if Quorate is killed. `timeout` is for a connection that dies without an
- * end. `-Z root`: it may not change its user. `-B`: with `--immediate-mode`, each packet takes 64 KiB of the buffer.
+ * The interface is found by its Ethernet address, because its name changes when the node is reconnected, and a bridge
+ * in the node can have taken its IP address. Such a bridge can also copy the Ethernet address, but has no veth peer
+ * (`@`), so it comes last.
+ *
+ * Closing stdin stops tcpdump, even if Quorate is killed. `timeout` covers a connection that dies without being closed.
+ * `-Z root`: tcpdump is not allowed to change its user. `-B`: with `--immediate-mode`, each packet takes 64 KiB of the
+ * buffer.
  */
 const script = `
 links=$(ip -o link show | grep -F "link/ether $1 ")
@@ -17,7 +20,10 @@ tcpdump=$!
 wait "$tcpdump"
 `;
 
-/** Prints what passes an interface as pcap. The filter is only ever an argument, after the end of the options. */
+/**
+ * Returns the command that writes an interface's traffic to stdout as pcap. The filter is passed only as an argument,
+ * after `--`, so it can inject neither shell code nor options.
+ */
 export function tcpdumpCommand(mac: string, seconds: number, filter: string): readonly string[] {
   return ['sh', '-c', script, 'capture', mac, String(seconds), filter];
 }

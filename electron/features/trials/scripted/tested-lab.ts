@@ -199,7 +199,7 @@ export class TestedLab {
 function createRpcFaults({ client, engine }: Backend, lab: string): Faults {
   const notes = {
     record: { broken: [], links: null } as FaultNotes['record'],
-    note: (change: Partial<FaultNotes['record']>) =>
+    updateRecord: (change: Partial<FaultNotes['record']>) =>
       Promise.resolve(void (notes.record = { ...notes.record, ...change })),
   };
   const breakable: Breakable = {

@@ -5,15 +5,19 @@ import { labRecordFiles, type LabRecords } from '../../../lib/state/lab-records.
 import { Changes, toTheEnd } from '../changes.ts';
 import { OpenTrials, type RecordFiles } from '../open-trials.ts';
 
-/** In ms. A run waits no longer for Keep writing, and a destroy hardly at all. */
-const limits = { usual: 20_000, destroy: 3000, look: 50 } as const;
+/**
+ * `usual`: the longest that a run waits for Keep writing to get ready. `destroy`: the same for a destroy. `look`: the
+ * poll interval while it waits.
+ */
+const durationsMs = { usual: 20_000, destroy: 3000, look: 50 } as const;
 
-/** Where a run of any process tells Keep writing that it is about to change the lab. */
+/** The files through which a run of any process tells Keep writing that it is about to change the lab. */
 type Notices = LabRecords<{ readonly kind: RunKind }>;
 
 /**
- * What the processes of a user share about Keep writing. It has records of its own, so that another trial can begin
- * while its rows are left.
+ * Coordinates Keep writing with the runs of all of a user's processes, through files: a run announces itself, and Keep
+ * writing acknowledges once it is ready. Keep writing has its own trial records, so that another trial can begin while
+ * its rows remain.
  */
 export class Turns {
   readonly open: OpenTrials;
@@ -26,31 +30,35 @@ export class Turns {
   }
 
   /**
-   * Tells Keep writing of a run, if it is on, and waits until it is ready for that. The caller has the lock of the lab.
+   * Announces a run to Keep writing, if that is on, and waits until it is ready or the wait times out. The caller must
+   * hold the lab's lock.
    */
   async announce(lab: string, kind: RunKind, find: Parameters<OpenTrials['of']>[1]): Promise<void> {
-    const open = await this.open.of(lab, find);
-    if (open?.runs !== true) return;
+    const writingTrial = await this.open.of(lab, find);
+    if (writingTrial?.runs !== true) return;
     await this.notices.write(lab, { kind });
-    const nodes = (open.record.containers ?? []).map((id) => ({ id }));
+    const nodes = (writingTrial.record.containers ?? []).map((id) => ({ id }));
     const isReady = async () =>
       (await this.notices.read(lab)) === undefined || (await this.open.of(lab, async () => ({ nodes })))?.runs !== true;
-    await new Changes(limits.look).within(toTheEnd, limits[kind === 'destroy' ? kind : 'usual'], isReady);
+    await new Changes(durationsMs.look).within(toTheEnd, durationsMs[kind === 'destroy' ? kind : 'usual'], isReady);
   }
 
-  /** The kind of the run that waits for Keep writing, or null. */
+  /** Returns the kind of the run that is waiting for Keep writing, or null. */
   async announced(lab: string): Promise<string | null> {
     const notice = await this.notices.read(lab);
     return v.is(v.object({ kind: v.string() }), notice) ? notice.kind : null;
   }
 
-  /** Lets that run begin. */
+  /** Lets the waiting run begin, by removing its notice. */
   answer(lab: string): Promise<void> {
     return this.notices.remove(lab);
   }
 }
 
-/** With files in the state folder. */
-export function turnsIn(state: string): Turns {
-  return new Turns(labRecordFiles(join(state, 'writing', 'open')), labRecordFiles(join(state, 'writing', 'notices')));
+/** Creates a coordinator whose files are in the state folder. */
+export function turnsIn(stateFolder: string): Turns {
+  return new Turns(
+    labRecordFiles(join(stateFolder, 'writing', 'open')),
+    labRecordFiles(join(stateFolder, 'writing', 'notices')),
+  );
 }

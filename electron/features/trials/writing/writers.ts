@@ -13,22 +13,25 @@ import { newScore, type Ledger } from './ledger.ts';
 import { clientPlacements, type ClientPlacement } from './placement.ts';
 import { SideClient } from './side-client.ts';
 
-/** In ms. A count that is older is not shown as 0. */
-const freshFor = 10_000;
+/** A count of 0 is only shown if the check behind it is younger than this. */
+const maxCheckAgeMs = 10_000;
 
-/** The clients of Keep writing. They follow the lab: one runs on each side, on a node that is up. */
+/**
+ * Manages the clients of Keep writing as the lab changes: one runs on each side of a partition, always on a node that
+ * is up.
+ */
 export class Writers {
   #clients: Clients | null = null;
   #sides: readonly SideClient[] = [];
-  #seen: { readonly view: LabView; readonly database: DatabaseView } | null = null;
-  /** What the clients were made for. */
-  #shape = '';
-  /** The last node that led alone. */
-  #leader: string | null = null;
-  #ending = Promise.resolve();
+  #latest: { readonly view: LabView; readonly database: DatabaseView } | null = null;
+  /** The nodes, replicas and timeouts for which the clients were created. When it changes, they are recreated. */
+  #topologyKey = '';
+  /** The last node that was the only leader. */
+  #lastSoleLeader: string | null = null;
+  #closingSides = Promise.resolve();
   readonly #checker: Checker;
 
-  /** @param open makes clients that know the nodes and links of a view. It throws LabError */
+  /** @param open creates clients that know the nodes and links of a view. It throws LabError */
   constructor(
     private readonly ledger: Ledger,
     private readonly open: (view: LabView) => Promise<Clients>,
@@ -39,7 +42,7 @@ export class Writers {
   }
 
   get isSplit(): boolean {
-    return this.#seen !== null && tallyOf(this.#seen.database).state === 'split';
+    return this.#latest !== null && tallyOf(this.#latest.database).state === 'split';
   }
 
   /** Whether a write was sent that can still be acknowledged. */
@@ -47,21 +50,24 @@ export class Writers {
     return this.#sides.some(({ writer }) => writer.history.waiting.length > 0);
   }
 
-  /** Milliseconds between two checks. */
+  /** The interval between two checks. */
   get checkPause(): number {
     return 5 * (this.#sides[0]?.writer.history.pace ?? 100);
   }
 
-  /** Which counts of the ledger hold now. */
+  /** Which of the ledger's counts are backed by a recent check. */
   get known(): { readonly lost: boolean; readonly atRisk: boolean } {
-    const isFresh = (at: Millis | null) => at !== null && Date.now() - at < (this.#clients?.limit(freshFor) ?? 0);
+    const isFresh = (at: Millis | null) => at !== null && Date.now() - at < (this.#clients?.limit(maxCheckAgeMs) ?? 0);
     const { checkedAt } = this.#checker;
-    // A majority has each write that it acknowledges, so there is nothing to look for.
-    const isSafe = this.#seen !== null && hasVotes(this.#seen.database);
+    // In a consensus database, a majority has every acknowledged write, so none can be at risk.
+    const isSafe = this.#latest !== null && hasVotes(this.#latest.database);
     return { lost: isFresh(checkedAt.lost), atRisk: isSafe || isFresh(checkedAt.atRisk) };
   }
 
-  /** @param known which counts of 0 can be shown */
+  /**
+   * Returns the status of each client, for the view.
+   * @param known which counts of 0 may be shown; the others are null
+   */
   clients(known: Writers['known']): readonly WritingClient[] {
     const byLane = this.#sides.toSorted((a, b) => a.placement.lane - b.placement.lane);
     return byLane.map((side) => {
@@ -80,97 +86,101 @@ export class Writers {
     });
   }
 
-  /** Moves the clients to where a view needs them, and counts their results. @throws LabError of `open` */
-  async follow(view: LabView, database: DatabaseView, writes: boolean): Promise<void> {
-    this.#seen = { view, database };
+  /**
+   * Moves the clients to the nodes that a view calls for, and passes their results to the ledger.
+   * @throws LabError of `open`
+   */
+  async follow(view: LabView, database: DatabaseView, shouldWrite: boolean): Promise<void> {
+    this.#latest = { view, database };
     const { leaders } = tallyOf(database);
-    if (leaders.length === 1) this.#leader = leaders[0] ?? null;
+    if (leaders.length === 1) this.#lastSoleLeader = leaders[0] ?? null;
     const placements = clientPlacements(view, database);
-    const holders = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
-    // After the end of a partition, clients go to the new primary.
-    const avoided = leaders.length > 1 && placements[0]?.side === null ? this.#leader : null;
-    const shape = JSON.stringify([
+    const replicaNodes = database.replicas.filter(({ kind }) => kind !== 'none').map(({ node }) => node);
+    // If a partition has ended in a split brain, clients avoid the old primary and go to the new one.
+    const oldPrimary = leaders.length > 1 && placements[0]?.side === null ? this.#lastSoleLeader : null;
+    const topologyKey = JSON.stringify([
       view.nodes.map(({ id }) => id),
-      holders,
+      replicaNodes,
       timeoutFactorOf(new KnownLinks(view), this.linkWeight),
-      avoided,
+      oldPrimary,
     ]);
-    const isNew = shape !== this.#shape;
+    const isNew = topologyKey !== this.#topologyKey;
     const clients = isNew || this.#clients === null ? await this.open(view) : this.#clients;
-    const before = this.#sides;
+    const previousSides = this.#sides;
     const next = placements.map((placement) => {
-      const kept = isNew ? undefined : before.find((side) => canStay(side, placement));
-      const side = kept ?? this.#add(clients, placement, avoided);
+      const reusable = isNew ? undefined : previousSides.find((side) => canStay(side, placement));
+      const side = reusable ?? this.#createSide(clients, placement, oldPrimary);
       return {
         side,
         placement,
-        score: before.find((one) => String(one.placement.side) === String(placement.side))?.score,
+        score: previousSides.find((one) => String(one.placement.side) === String(placement.side))?.score,
       };
     });
-    for (const side of before) if (!next.some((one) => one.side === side)) this.#end(side);
+    for (const side of previousSides) if (!next.some((one) => one.side === side)) this.#closeSide(side);
     if (isNew) this.#release();
     for (const { side, placement, score } of next) Object.assign(side, { placement, score: score ?? newScore() });
-    [this.#clients, this.#shape, this.#sides] = [clients, shape, next.map(({ side }) => side)];
-    if (writes && next.length === 0) this.ledger.pauses.failed(Date.now());
-    this.want(writes);
-    for (const side of this.#sides) if (!before.includes(side)) void side.open();
+    [this.#clients, this.#topologyKey, this.#sides] = [clients, topologyKey, next.map(({ side }) => side)];
+    if (shouldWrite && next.length === 0) this.ledger.pauses.failed(Date.now());
+    this.want(shouldWrite);
+    for (const side of this.#sides) if (!previousSides.includes(side)) void side.open();
   }
 
-  /** Lets the clients write or not, and counts their results. */
-  want(writes: boolean): void {
+  /** Starts or pauses the clients' writes, and passes their results to the ledger. */
+  want(shouldWrite: boolean): void {
     for (const side of this.#sides) {
-      side.want(writes);
-      this.#count(side);
-      if (!writes) side.last = { ...side.last, writes: null, error: null };
+      side.want(shouldWrite);
+      this.#flushSide(side);
+      if (!shouldWrite) side.last = { ...side.last, writes: null, error: null };
     }
   }
 
-  /** One round of checks. @param sweeps whether old rows are removed then */
-  async check(sweeps: boolean): Promise<void> {
-    const [seen, clients, sides] = [this.#seen, this.#clients, this.#sides];
-    if (seen === null || clients === null) return;
-    const groups = overviewOf(seen.view).sides?.groups ?? [];
-    await this.#checker.check({ clients, database: seen.database, sides, groups });
-    if (sweeps && sides.every((side) => this.#sides.includes(side))) await this.#checker.sweep(clients, this.#sides);
+  /** Runs one round of checks for lost and at-risk writes. */
+  async check(removesOldRows: boolean): Promise<void> {
+    const [latest, clients, sides] = [this.#latest, this.#clients, this.#sides];
+    if (latest === null || clients === null) return;
+    const groups = overviewOf(latest.view).sides?.groups ?? [];
+    await this.#checker.check({ clients, database: latest.database, sides, groups });
+    if (removesOldRows && sides.every((side) => this.#sides.includes(side)))
+      await this.#checker.sweep(clients, this.#sides);
   }
 
   /**
-   * Gives up the writes that are safe, and removes their rows, so that a snapshot does not keep them. No write may be
-   * on its way.
+   * Stops tracking the writes that are safe, and removes their rows, so that a snapshot does not contain them. No write
+   * may be in flight.
    */
   async clear(): Promise<void> {
     this.ledger.settle([], Infinity);
     if (this.#clients !== null) await this.#checker.clear(this.#clients, this.#sides);
   }
 
-  /** Resolves when no row is on its way. */
+  /** Closes all clients. Resolves when no write is in flight. */
   close(): Promise<void> {
-    for (const side of this.#sides) this.#end(side);
+    for (const side of this.#sides) this.#closeSide(side);
     this.#release();
-    [this.#sides, this.#shape] = [[], ''];
-    return this.#ending;
+    [this.#sides, this.#topologyKey] = [[], ''];
+    return this.#closingSides;
   }
 
-  #add(clients: Clients, placement: ClientPlacement, avoided: string | null): SideClient {
+  #createSide(clients: Clients, placement: ClientPlacement, oldPrimary: string | null): SideClient {
     const [node = ''] = placement.nodes;
     const client = clients.parts.on(node);
-    const remotes = client.remotes.filter((remote) => avoided === null || remote.node !== avoided);
+    const remotes = client.remotes.filter((remote) => oldPrimary === null || remote.node !== oldPrimary);
     return new SideClient(clients, node, placement, { ...client, remotes });
   }
 
-  #count(side: SideClient, end?: 'runs' | 'away'): void {
-    const all = this.#seen === null ? [] : tallyOf(this.#seen.database).leaders;
-    const [leader = null, another] = all.filter((node) => side.placement.side?.includes(node) ?? true);
+  #flushSide(side: SideClient, end?: 'runs' | 'away'): void {
+    const leaders = this.#latest === null ? [] : tallyOf(this.#latest.database).leaders;
+    const [leader = null, secondLeader] = leaders.filter((node) => side.placement.side?.includes(node) ?? true);
     const isMain = side === this.#sides[0];
-    side.count(this.ledger, { isMain, leader: another === undefined ? leader : null, ...(end && { end }) });
+    side.count(this.ledger, { isMain, leader: secondLeader === undefined ? leader : null, ...(end && { end }) });
   }
 
-  #end(side: SideClient): void {
-    const { view, database } = this.#seen ?? {};
+  #closeSide(side: SideClient): void {
+    const { view, database } = this.#latest ?? {};
     const serves = database?.replicas.some(({ node, answers }) => node === side.node && answers) === true;
     const isUp = view !== undefined && usableNodes(view).includes(side.node) && (serves || !side.needsOwnServer);
-    this.#count(side, isUp ? 'runs' : 'away');
-    this.#ending = Promise.all([this.#ending, side.close()]).then(() => undefined);
+    this.#flushSide(side, isUp ? 'runs' : 'away');
+    this.#closingSides = Promise.all([this.#closingSides, side.close()]).then(() => undefined);
   }
 
   #release(): void {
@@ -180,6 +190,7 @@ export class Writers {
   }
 }
 
+/** Whether a client may remain on its node: the node is usable, and has a responding server if the client needs one. */
 function canStay({ node, needsOwnServer }: SideClient, { nodes, serving }: ClientPlacement): boolean {
   return nodes.includes(node) && (!needsOwnServer || serving.length === 0 || serving.includes(node));
 }

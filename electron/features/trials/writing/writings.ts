@@ -11,66 +11,78 @@ import { Session } from './session.ts';
 import type { Turns } from './turns.ts';
 
 /**
- * In ms. `push`: between two views. `tidy`: between two attempts to remove rows that are left. `keep`: between two
- * stored counts. `late`: TCP's longest pause before it sends again.
+ * `push`: the interval between two views. `tidy`: between two attempts to remove leftover rows. `keep`: between two
+ * stored counts. `late`: how long a write can still arrive after the end, which is TCP's longest retransmission
+ * timeout.
  */
-const times = { push: 450, tidy: 10_000, keep: 15_000, late: 120_000 } as const;
+const durationsMs = { push: 450, tidy: 10_000, keep: 15_000, late: 120_000 } as const;
 
 type Listener = (view: WritingView | null) => void;
 
-interface Entry {
+interface LabEntry {
   readonly listeners: Set<Listener>;
   view: WritingView | null;
   running: { readonly session: Session; readonly ended: Promise<void> } | null;
-  /** Starts, stops and removals take turns. */
+  /** The last queued operation. Starts, stops and removals run one at a time. */
   last: Promise<unknown>;
   stopTidying: () => void;
 }
 
-/** Keep writing in the labs of this backend. It goes on without a page. */
+/**
+ * The service behind Keep writing, the switch that makes clients write continuously in a lab and counts failed and lost
+ * writes. It starts and stops one session for each lab, stores its counts, and cleans up leftover rows. A session
+ * continues without an open window.
+ */
 export class Writings {
-  readonly #labs = new Map<string, Entry>();
-  readonly #lateStops = new Set<() => void>();
+  readonly #labs = new Map<string, LabEntry>();
+  readonly #lateRemovalCancellers = new Set<() => void>();
   #isClosed = false;
 
   constructor(
     private readonly runs: Pick<Runs, 'depsOf' | 'isChanging'>,
     private readonly turns: Turns,
     private readonly results: Pick<Results, 'keepWriting' | 'notStored'>,
-    private readonly most: number = mostWatched,
+    private readonly maxTrackedWrites: number = mostWatched,
   ) {}
 
   /**
-   * Does nothing if it is on.
-   * @throws LabError 'input/*' if the lab has no database or test client, 'lab/busy' if another process writes
+   * Starts Keep writing in a lab. Does nothing if it is already on.
+   * @throws LabError 'input/*' if the lab has no database or test client, 'lab/busy' if another process is writing
    */
   start(name: string): Promise<void> {
-    const entry = this.#entry(name);
-    return this.#inTurn(entry, async () => {
+    const entry = this.#getEntry(name);
+    return this.#enqueue(entry, async () => {
       if (entry.running !== null) return;
       const deps = await this.runs.depsOf(name);
       const lab = await readTrialLab(deps, name);
       if (lab.view.state === 'incomplete' || writtenIn(lab, lab.view) === undefined)
         throw new LabError('input/invalid', `${name} is only partly deployed.`, { fix: `\`quorate finish ${name}\`` });
-      const other = await this.turns.open.of(name, () => Promise.resolve(lab.found));
-      if (other?.runs === true) throw busyError(name, other);
+      const otherSession = await this.turns.open.of(name, () => Promise.resolve(lab.found));
+      if (otherSession?.runs === true) throw busyError(name, otherSession);
       let pushedAt = 0;
       const onTick = () => {
-        if (Date.now() - pushedAt < times.push) return;
+        if (Date.now() - pushedAt < durationsMs.push) return;
         pushedAt = Date.now();
         this.#push(entry, session.view());
       };
       const isChanging = () => this.runs.isChanging(name, deps.engine);
-      const session: Session = new Session({ deps, lab: name, turns: this.turns, most: this.most, isChanging, onTick });
+      const session: Session = new Session({
+        deps,
+        lab: name,
+        turns: this.turns,
+        most: this.maxTrackedWrites,
+        isChanging,
+        onTick,
+      });
       entry.running = { session, ended: this.#run(entry, session, name) };
       onTick();
     });
   }
 
-  /** Returns when its rows are removed, or the view says why they are not. */
+  /** Stops Keep writing. Resolves when its rows are removed, or the view says why they are not. */
   stop(name: string): Promise<void> {
-    const entry = this.#entry(name);
-    return this.#inTurn(entry, async () => {
+    const entry = this.#getEntry(name);
+    return this.#enqueue(entry, async () => {
       if (entry.running === null) return;
       const { session, ended } = entry.running;
       session.stop();
@@ -79,12 +91,15 @@ export class Writings {
     });
   }
 
-  /** Rows that are left in a lab are removed while it is watched. @returns a function that ends this */
+  /**
+   * Subscribes to a lab's Keep writing view. While a lab has subscribers, its leftover rows are removed.
+   * @returns a function that unsubscribes
+   */
   watch(name: string, listener: Listener): () => void {
-    const entry = this.#entry(name);
+    const entry = this.#getEntry(name);
     entry.listeners.add(listener);
     listener(entry.view);
-    this.#tidyAfter(0, name, entry);
+    this.#scheduleCleanup(0, name, entry);
     return () => entry.listeners.delete(listener);
   }
 
@@ -97,62 +112,68 @@ export class Writings {
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { stopTidying } of this.#labs.values()) stopTidying();
-    for (const stop of this.#lateStops) stop();
+    for (const stop of this.#lateRemovalCancellers) stop();
     await Promise.all([...this.#labs.keys()].map((name) => this.stop(name)));
   }
 
-  async #run(entry: Entry, session: Session, lab: string): Promise<void> {
-    const keep = (view: WritingView) => this.results.keepWriting(writingFigures(lab, view, Date.now()));
-    let kept = Promise.resolve();
-    const keepSoFar = () => {
-      kept = kept.then(() => keep(session.view())).catch((error: unknown) => this.results.notStored(error));
+  async #run(entry: LabEntry, session: Session, lab: string): Promise<void> {
+    const storeCounts = (view: WritingView) => this.results.keepWriting(writingFigures(lab, view, Date.now()));
+    let pendingStore = Promise.resolve();
+    const storeInterimCounts = () => {
+      pendingStore = pendingStore
+        .then(() => storeCounts(session.view()))
+        .catch((error: unknown) => this.results.notStored(error));
     };
-    // Also at once, so that a run which is killed early has a result.
-    keepSoFar();
-    const timer = setInterval(keepSoFar, times.keep);
+    // Store the counts at once too, so that a session whose process is killed early has a result.
+    storeInterimCounts();
+    const timer = setInterval(storeInterimCounts, durationsMs.keep);
     await session.run();
     clearInterval(timer);
-    await kept;
+    await pendingStore;
     let view = session.view();
-    await keep(view).catch((error: unknown) => {
+    await storeCounts(view).catch((error: unknown) => {
       view = { ...view, problem: view.problem ?? `The result was not stored: ${toWireError(error).message}` };
     });
     entry.running = null;
     this.#push(entry, view);
-    this.#tidyAfter(times.tidy, lab, entry);
-    if (view.failed > 0 && session.id !== null) this.#removeLate(lab, entry, session.id, Date.now() + times.late);
+    this.#scheduleCleanup(durationsMs.tidy, lab, entry);
+    if (view.failed > 0 && session.id !== null)
+      this.#scheduleLateRemoval(lab, entry, session.id, Date.now() + durationsMs.late);
   }
 
-  /** A write that got no answer can wait in a connection between two servers, and be committed after the removal. */
-  #removeLate(name: string, entry: Entry, id: string, until: number): void {
-    if (this.#isClosed || Date.now() > until) return;
+  /**
+   * Repeats the removal of a session's rows until the deadline, because a write that got no response can wait in a
+   * connection between two servers, and be committed after the first removal.
+   */
+  #scheduleLateRemoval(name: string, entry: LabEntry, id: string, deadlineAt: number): void {
+    if (this.#isClosed || Date.now() > deadlineAt) return;
     const remove = async () => {
       const deps = await this.runs.depsOf(name);
-      // A session that has taken over the id removes them itself.
+      // A running session may have taken over the id, and then removes the rows itself.
       if (entry.running !== null || (await this.runs.isChanging(name, deps.engine))) return;
       await removeRows(deps, await readTrialLab(deps, name), id);
     };
-    // What fails is tried again, and the next trial removes what is left then.
-    const again = () => this.#removeLate(name, entry, id, until);
-    const stop = nodeTimers.after(times.tidy, () => {
-      this.#lateStops.delete(stop);
-      this.#inTurn(entry, remove).then(again, again);
+    // Ignore failures: the removal is repeated, and the next trial removes whatever remains.
+    const retry = () => this.#scheduleLateRemoval(name, entry, id, deadlineAt);
+    const stop = nodeTimers.after(durationsMs.tidy, () => {
+      this.#lateRemovalCancellers.delete(stop);
+      this.#enqueue(entry, remove).then(retry, retry);
     });
-    this.#lateStops.add(stop);
+    this.#lateRemovalCancellers.add(stop);
   }
 
-  #tidyAfter(ms: number, name: string, entry: Entry): void {
+  #scheduleCleanup(delayMs: number, name: string, entry: LabEntry): void {
     entry.stopTidying();
     if (this.#isClosed) return;
-    entry.stopTidying = nodeTimers.after(ms, () => {
-      const again = () => entry.listeners.size > 0 && this.#tidyAfter(times.tidy, name, entry);
-      // The record stays after a failure, for the next attempt and for `finish`, which reports it.
-      this.#inTurn(entry, () => this.#tidy(name, entry)).then((isClean) => isClean || again(), again);
+    entry.stopTidying = nodeTimers.after(delayMs, () => {
+      const retry = () => entry.listeners.size > 0 && this.#scheduleCleanup(durationsMs.tidy, name, entry);
+      // After a failure the record stays, for the next attempt and for `quorate finish`, which reports it.
+      this.#enqueue(entry, () => this.#cleanUp(name, entry)).then((isClean) => isClean || retry(), retry);
     });
   }
 
-  /** @returns false if rows are still left */
-  async #tidy(name: string, entry: Entry): Promise<boolean> {
+  /** Removes leftover rows, unless a run is changing the lab. @returns false if rows still remain */
+  async #cleanUp(name: string, entry: LabEntry): Promise<boolean> {
     if (entry.running !== null || !(await this.turns.open.has(name))) return true;
     const deps = await this.runs.depsOf(name);
     if (!(await hasLeftRows(deps, this.turns.open, name))) return true;
@@ -162,18 +183,18 @@ export class Writings {
     return problem === null;
   }
 
-  #inTurn<T>(entry: Entry, work: () => Promise<T>): Promise<T> {
+  #enqueue<T>(entry: LabEntry, work: () => Promise<T>): Promise<T> {
     const done = entry.last.then(work, work);
     entry.last = done;
     return done;
   }
 
-  #push(entry: Entry, view: WritingView | null): void {
+  #push(entry: LabEntry, view: WritingView | null): void {
     entry.view = view;
     for (const listener of [...entry.listeners]) listener(view);
   }
 
-  #entry(name: string): Entry {
+  #getEntry(name: string): LabEntry {
     const fresh = { view: null, running: null, last: Promise.resolve(), stopTidying: () => undefined };
     const entry = this.#labs.get(name) ?? { ...fresh, listeners: new Set() };
     this.#labs.set(name, entry);
