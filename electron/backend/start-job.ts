@@ -10,6 +10,7 @@ import { packageRoot } from '../lib/package-root.ts';
  * latest when its lab is destroyed.
  */
 export const jobNames = ['guard-timed-links', 'notice-challenge'] as const;
+/** The name of a background job. */
 export type JobName = (typeof jobNames)[number];
 
 /**

@@ -36,7 +36,7 @@ export function readLabFile(text: string): LabFile {
   return labFileIn(value, found);
 }
 
-/** Builds a `LabFile` from the lab keys of a YAML document that has already been checked. */
+/** Builds a `ParsedLabFile` from the lab keys of a YAML document that has already been checked. */
 export function labFileIn(values: Partial<typeof labFileShape.blank> | null, found: Findings): LabFile {
   const { recipe, then, ...others } = onlyWritten(values ?? {}, { path: [], found });
   return {

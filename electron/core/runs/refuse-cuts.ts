@@ -48,7 +48,7 @@ export function withinCuts(
 /**
  * Like {@link checkStepsAgainstCuts}, for the removal of a node. With `force`, the other nodes remove it without
  * contacting it.
- * @throws LabError 'input/invalid', also if the remaining voters could not reach each other
+ * @throws LabError 'input/invalid' in the same cases, and if the remaining voters could not reach each other
  */
 export function removalWithinCuts(
   view: LabView | null,

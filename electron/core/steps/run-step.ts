@@ -34,13 +34,13 @@ export async function runStep(record: StepRecord, execution: Execution): Promise
     case 'copy':
       return copyFiles(step, record, execution);
     case 'wait':
-      return waitFor(step, record, execution);
+      return runWaitStep(step, record, execution);
     case 'power-cut':
       return killNodes(step, record, execution);
     case 'node':
       return runNodeStep(step, record, execution);
     case 'work':
-      return doWork(step, record, execution);
+      return runWorkStep(step, record, execution);
     case 'remove-nodes':
     case 'remove-networks':
     case 'remove-volumes':
@@ -90,7 +90,7 @@ async function copyFiles(step: StepOf<'copy'>, record: StepRecord, execution: Ex
   );
 }
 
-async function waitFor(step: StepOf<'wait'>, record: StepRecord, execution: Execution): Promise<void> {
+async function runWaitStep(step: StepOf<'wait'>, record: StepRecord, execution: Execution): Promise<void> {
   let result = '';
   const unmet: typeof step.unmet = (view) => {
     const reason = step.unmet(view);
@@ -121,7 +121,7 @@ async function killNodes(step: StepOf<'power-cut'>, record: StepRecord, executio
   );
 }
 
-async function doWork(step: StepOf<'work'>, record: StepRecord, execution: Execution): Promise<void> {
+async function runWorkStep(step: StepOf<'work'>, record: StepRecord, execution: Execution): Promise<void> {
   const { signal, changed } = execution;
   const note = (text: string) => {
     record.note = text;

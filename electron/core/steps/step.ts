@@ -124,7 +124,7 @@ export interface Operator {
   file(node: string, path: string): Promise<string | null>;
   /**
    * Reads the files in a folder, by name. Returns null if there is no such folder.
-   * @throws LabError, also if the path is a symbolic link
+   * @throws LabError if it cannot be read, or if the path is a symbolic link
    */
   folder(node: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null>;
   /** Lists the names in a folder, including those of subfolders and links. Returns null if there is no such folder. */

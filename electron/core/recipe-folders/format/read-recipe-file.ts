@@ -28,6 +28,7 @@ export interface ReadRecipe {
   placeIn(path: Path, line: number): TextPosition;
 }
 
+/** Options for {@link readRecipeFile}. */
 export interface ReadOptions {
   /** The names that the recipe must not have, e.g. those of built-in recipes. */
   readonly reserved?: readonly string[];

@@ -208,6 +208,7 @@ export interface FileStep {
 
 /** The possible effects of an action on the replicas, which decide how it is checked for data loss. */
 export const effects = ['none', 'promotes node', 'promotes any', 'replaces node', 'ends split'] as const;
+/** The effect of an action on the replicas. */
 export type Effect = (typeof effects)[number];
 
 /** One entry of `actions`: an operation that users can start on a lab or node. */
