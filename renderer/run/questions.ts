@@ -6,17 +6,19 @@ import { createdObjects } from './run-text.ts';
 
 const { ask, run: runWords, common } = words;
 
-/** Asked before a running run is cancelled. */
+/**
+ * Builds the confirmation for cancelling a run that is in progress. It says what cancelling removes or leaves behind.
+ */
 export function cancelQuestion(run: RunView): Question {
-  const { at, all } = progressOf(run);
-  const base = { title: ask.cancel(runWords.what[run.kind], at, all), keep: ask.continue, danger: true };
+  const { at: stepNumber, all: stepCount } = progressOf(run);
+  const base = { title: ask.cancel(runWords.what[run.kind], stepNumber, stepCount), keep: ask.continue, danger: true };
   if (run.kind === 'restore-snapshot') return { ...base, lead: ask.cancelRestore(run.lab), go: ask.cancelRestoreGo };
   if (run.kind === 'load-data') return { ...base, lead: words.data.cancelLead(run.lab), go: words.data.cancelGo };
   if (run.kind === 'take-snapshot') return { ...base, lead: ask.partOfSnapshot(run.lab), go: ask.cancelGo };
   return { ...base, lead: ask.cancelLead(createdObjects(run)), go: ask.cancelGo };
 }
 
-/** Asked before everything that a failed run created is removed. */
+/** Builds the confirmation for undoing a failed run, which removes everything that the run created. */
 export function undoQuestion(run: RunView): Question {
   const base = { title: ask.undo(runWords.what[run.kind]), keep: common.cancel, go: ask.undoGo, danger: true };
   if (run.kind === 'take-snapshot') return { ...base, lead: ask.partOfSnapshot(run.lab) };

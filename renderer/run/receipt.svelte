@@ -4,6 +4,7 @@
   import { words } from '../lib/words.ts';
   import Mark from '../parts/mark.svelte';
 
+  /** The summary above a run's steps after a destroy or an undo: what was removed, and what remains and why. */
   interface Props {
     receipt: Receipt;
   }

@@ -5,6 +5,7 @@
   import Button from '../parts/button.svelte';
   import RichText from '../parts/rich-text.svelte';
 
+  /** The notice above a run's steps when the run was refused before it changed anything. */
   interface Props {
     runId: string;
     error: WireError;
@@ -13,7 +14,7 @@
   const shell = getShell();
 </script>
 
-<!-- The same attempt would be refused again, and the run has nothing to undo, so neither is offered. -->
+<!-- Neither Retry nor Undo is offered: the same attempt would be refused again, and there is nothing to undo. -->
 <div class="refusal" role="alert">
   <p><b><RichText text={error.message} /></b></p>
   {#if error.fix}<p><RichText advice text={error.fix} /></p>{/if}

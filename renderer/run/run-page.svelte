@@ -11,6 +11,10 @@
   import { runTitle } from './run-text.ts';
   import Steps from './steps.svelte';
 
+  /**
+   * The full-screen page of a run, such as a deploy. It shows the run's steps and, as soon as the lab has nodes, a live
+   * canvas beside them.
+   */
   interface Props {
     runId: string;
     onRun: (run: RunView) => void;
@@ -20,10 +24,10 @@
   let { runId, onRun, onScript, onShell }: Props = $props();
   const shell = getShell();
   let run = $state.raw<RunView | null>(null);
-  let ended = $state.raw<WireError | null>(null);
+  let subscriptionError = $state.raw<WireError | null>(null);
 
   $effect(() => {
-    ended = null;
+    subscriptionError = null;
     return shell.client.subscribe(
       'run',
       { runId },
@@ -31,14 +35,19 @@
         run = value;
         onRun(value);
       },
-      (error) => (ended = error),
+      (error) => (subscriptionError = error),
     );
   });
   const lab = $derived(run?.lab);
-  const labIsThere = $derived(lab !== undefined && (shell.stores.lab(lab)?.nodes.length ?? 0) > 0);
-  /** Until a database has formed, the progress of the deploy is the state of the lab. */
-  function startingStep(of: RunView): string | undefined {
-    return of.state === 'running' && (of.kind === 'deploy' || of.kind === 'finish') ? runTitle(of) : undefined;
+  const labHasNodes = $derived(lab !== undefined && (shell.stores.lab(lab)?.nodes.length ?? 0) > 0);
+  /**
+   * Returns the progress text of a running deploy. The strip shows it in place of the headline until a database has
+   * formed.
+   */
+  function getDeployProgress(runView: RunView): string | undefined {
+    return runView.state === 'running' && (runView.kind === 'deploy' || runView.kind === 'finish')
+      ? runTitle(runView)
+      : undefined;
   }
 </script>
 
@@ -46,12 +55,12 @@
   <Steps run={shown} lab={watched} onScript={() => onScript(shown.lab)} onShell={(node) => onShell(shown.lab, node)} />
 {/snippet}
 
-<div class="page" class:alone={!labIsThere}>
+<div class="page" class:alone={!labHasNodes}>
   {#if run !== null && run.id === runId}
     {@const shown = run}
-    {#if labIsThere}
+    {#if labHasNodes}
       {#key shown.lab}
-        <Beside lab={shown.lab} step={startingStep(shown)} onShell={(node) => onShell(shown.lab, node)}>
+        <Beside lab={shown.lab} step={getDeployProgress(shown)} onShell={(node) => onShell(shown.lab, node)}>
           {#snippet children(watched)}{@render steps(shown, watched)}{/snippet}
         </Beside>
       {/key}
@@ -61,7 +70,7 @@
         {@render steps(shown, null)}
       </main>
     {/if}
-  {:else if ended !== null}
+  {:else if subscriptionError !== null}
     <main id="main" class="gone" tabindex="-1">
       <Notice kind="warn" title={words.run.unknown} text={words.run.unknownWhy}>
         {#snippet actions()}

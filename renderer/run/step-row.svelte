@@ -15,41 +15,59 @@
   import JoinAnatomy from './join-anatomy.svelte';
   import { stepText } from './run-text.ts';
 
+  /**
+   * One step in a run's list: its status, where it runs, its command or title, and its duration. It expands to show all
+   * commands with their output.
+   */
   interface Props {
     run: RunView;
     step: StepView;
-    /** The observed lab, which shows the stages of a join. */
+    /** The state of the lab, used to show the stages of a join. Null if the lab has no nodes. */
     lab: LabState | null;
-    /** Below the output of a failed step: the reason, and buttons. */
+    /** Content below the output of a failed step: the reason, and the buttons to go on. */
     help?: Snippet | undefined;
   }
   let { run, step, lab, help }: Props = $props();
   const id = $props.id();
 
   const text = $derived(stepText(step, run.steps[run.steps.indexOf(step) - 1]));
-  /** The reason of a refusal stands above the steps, which then stay folded. */
+  /** Whether the run was refused. The reason is then shown above the steps, which stay collapsed. */
   const isRefused = $derived(refusalOf(run) !== null);
-  /** If the run continues, the step is being repeated, e.g. with another subnet, and its failure does not matter. */
+  /**
+   * Whether this step's failure stopped the run. If the run continues, the step is being retried, e.g. with another
+   * subnet, and its failure does not matter.
+   */
   const stopped = $derived(step.state === 'failed' && run.state !== 'running' && !isRefused);
-  /** An action without an answer in words has the output of its last command as its result, e.g. a list of pools. */
+  /**
+   * Whether this step's output is the action's result, e.g. a list of pools. That applies to the last step with output,
+   * if the action reports no result of its own.
+   */
   const hasResult = $derived(
     run.kind === 'action' &&
       run.state === 'done' &&
       resultOf(run) === null &&
       step === run.steps.findLast(({ commands: all }) => all.some(({ output }) => output.trim() !== '')),
   );
-  /** A command that has to fail is there for its error. */
-  const hasLesson = $derived(step.commands.some(({ state, exitCode }) => state === 'done' && (exitCode ?? 0) !== 0));
-  /** What the user chose. Until then, the running step, the failed step, and the result of an action are open. */
-  let chosen = $state<boolean | null>(null);
+  /** Whether a command failed as expected. It is there to demonstrate its error, so the output is worth showing. */
+  const hasExpectedFailure = $derived(
+    step.commands.some(({ state, exitCode }) => state === 'done' && (exitCode ?? 0) !== 0),
+  );
+  /**
+   * Whether the user expanded or collapsed the step. While this is null, the running step, the failed step and an
+   * action's result are expanded.
+   */
+  let userExpanded = $state<boolean | null>(null);
   const open = $derived(
-    chosen ??
+    userExpanded ??
       (step.state === 'running' ||
         stopped ||
         hasResult ||
-        (run.kind === 'action' && hasLesson && resultOf(run) === null)),
+        (run.kind === 'action' && hasExpectedFailure && resultOf(run) === null)),
   );
-  /** Loading a file and putting the earlier data back run the same commands, so only their titles tell them apart. */
+  /**
+   * Whether the row shows its title instead of its command. Loading a file and restoring the earlier data run the same
+   * commands, so only the titles tell them apart.
+   */
   const titled = $derived(run.kind === 'load-data');
   const foldable = $derived(step.commands.length > 0);
   const note = $derived(
@@ -61,13 +79,13 @@
           .filter((part) => part !== '')
           .join(' · '),
   );
-  const severalNodes = $derived(new Set(step.commands.map((command) => command.on)).size > 1);
+  const usesSeveralNodes = $derived(new Set(step.commands.map((command) => command.on)).size > 1);
   const time = $derived.by(() => {
     if (step.startedAt === null) return '';
     if (step.endedAt !== null) return took(step.endedAt - step.startedAt);
     return step.state === 'running' ? took(tenths.now - step.startedAt) : '';
   });
-  /** All commands with their output are only shown in an open step. */
+  /** The commands to render, which is none while the step is collapsed. */
   const commands = $derived(open ? step.commands : []);
 </script>
 
@@ -80,7 +98,7 @@
     aria-controls={foldable ? id : undefined}
     title={text.title}
     role={foldable ? 'button' : undefined}
-    onclick={foldable ? () => (chosen = !open) : undefined}
+    onclick={foldable ? () => (userExpanded = !open) : undefined}
   >
     {#if isRefused && step.state === 'failed'}<Mark kind="warn" name={words.run.refused} />{:else}<Mark
         kind={text.mark}
@@ -107,7 +125,7 @@
           step={step.id}
           {index}
           {command}
-          showNode={severalNodes}
+          showNode={usesSeveralNodes}
           showOutput={run.kind === 'action' && command.output.trim() !== ''}
           alone={commands.length === 1}
         />

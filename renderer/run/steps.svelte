@@ -22,68 +22,73 @@
   import StepRow from './step-row.svelte';
   import WaysOut from './ways-out.svelte';
 
+  /**
+   * The panel with a run's steps, on the run page or beside the lab's canvas: a heading, a progress bar, the list of
+   * steps, and the buttons to cancel or leave.
+   */
   interface Props {
     run: RunView;
-    /** The observed lab. Null while it has no nodes. */
+    /** The state of the lab, or null while it has no nodes. */
     lab: LabState | null;
     onScript?: () => void;
-    /** Set if the steps are beside the lab's screen. They can be closed after the run has ended. */
+    /** Closes the panel after the run has ended. It is passed only if the panel is on the lab screen. */
     onClose?: () => void;
-    /** Goes to the lab and opens a shell on that node. */
+    /** Navigates to the lab and opens a shell on a node. */
     onShell: (node: string) => void;
   }
   let { run, lab, onScript, onClose, onShell }: Props = $props();
   const shell = getShell();
   let list = $state<HTMLOListElement | null>(null);
-  /** Id of the run that is being cancelled. */
-  let cancelAsked = $state<string | null>(null);
+  /** The id of the run that is being cancelled, or null. */
+  let cancellingRunId = $state<string | null>(null);
 
   const summary = $derived(shell.stores.lab(run.lab));
   const recipe = $derived(summary?.recipe ?? '');
-  const nodes = $derived(summary?.nodes.length ?? 0);
-  const times = new LastTime(localStorage);
-  // Different actions and drills take very different times.
-  const task = $derived(run.kind === 'action' || run.kind === 'drill' ? run.title : run.kind);
-  const lastTime = $derived(recipe === '' ? null : times.get(task, recipe, nodes));
+  const nodeCount = $derived(summary?.nodes.length ?? 0);
+  const durations = new LastTime(localStorage);
+  // The key under which the duration is stored. Actions and drills use their title, because their durations differ
+  // widely.
+  const durationKey = $derived(run.kind === 'action' || run.kind === 'drill' ? run.title : run.kind);
+  const lastDurationMs = $derived(recipe === '' ? null : durations.get(durationKey, recipe, nodeCount));
   $effect(() => {
     if (run.state === 'done' && run.endedAt !== null && recipe !== '')
-      times.keep(task, recipe, nodes, run.endedAt - run.startedAt);
+      durations.keep(durationKey, recipe, nodeCount, run.endedAt - run.startedAt);
   });
 
   const progress = $derived(progressOf(run));
-  const now = $derived(run.steps[progress.at - 1]);
-  const cancelling = $derived(run.state === 'running' && cancelAsked === run.id);
+  const currentStep = $derived(run.steps[progress.at - 1]);
+  const cancelling = $derived(run.state === 'running' && cancellingRunId === run.id);
   const title = $derived(cancelling ? words.run.cancelling : runTitle(run));
   const note = $derived.by(() => {
     if (cancelling && replacesData(run)) return words.run.cancellingRestore;
     if (cancelling) return run.kind === 'destroy' ? words.run.cancellingDestroy : words.run.cancellingNote;
-    return runNote(run, run.endedAt === null ? tenths.now : run.startedAt, lastTime);
+    return runNote(run, run.endedAt === null ? tenths.now : run.startedAt, lastDurationMs);
   });
   const result = $derived(resultOf(run));
   const refusal = $derived(refusalOf(run));
-  /** A failed load leaves nothing to decide, so no step shows its error. */
+  /** The error of a data load. A failed load leaves nothing to decide, so no step shows its error. */
   const loadError = $derived(run.kind === 'load-data' && run.state !== 'failed' ? run.error : undefined);
   const footer = $derived(footerText(run));
   const isPartlyRestored = $derived(run.kind === 'restore-snapshot' && run.state === 'cancelled');
   const hasLab = $derived(run.kind !== 'destroy' && summary !== undefined);
 
-  /** For screen readers, one sentence per step. */
+  /** The text for screen readers, which changes once per step. */
   const announcement = $derived.by(() => {
     if (run.state === 'failed' && refusal === null)
-      return words.run.announceFailure(now?.title ?? run.title, run.error?.message ?? '');
+      return words.run.announceFailure(currentStep?.title ?? run.title, run.error?.message ?? '');
     if (run.state === 'running' && !cancelling)
-      return words.run.announceStep(progress.at, progress.all, now?.title ?? '');
+      return words.run.announceStep(progress.at, progress.all, currentStep?.title ?? '');
     return `${run.title}: ${title}`;
   });
 
-  // Keeps the running or failed step visible.
+  // Keep the running or failed step in view, or the top if a message is shown there.
   $effect(() => {
-    const at = progress.at - 1;
+    const stepIndex = progress.at - 1;
     if (refusal !== null || loadError !== undefined || run.loaded)
       return void list?.parentElement?.scrollTo({ top: 0 });
     if (run.state !== 'running' && run.state !== 'failed') return;
-    list?.children[at]?.scrollIntoView({ block: 'nearest' });
-    // A failed step can be longer than the window, and its buttons matter most.
+    list?.children[stepIndex]?.scrollIntoView({ block: 'nearest' });
+    // A failed step can be taller than the window, and its buttons matter most.
     if (run.state === 'failed') list?.querySelector('.ways-out')?.scrollIntoView({ block: 'nearest' });
   });
 
@@ -92,9 +97,9 @@
     // The run may have ended or failed before the user answered.
     if (agreed && run.state === 'running') {
       const { id } = run;
-      cancelAsked = id;
+      cancellingRunId = id;
       await shell.attempt(shell.client.call('run.cancel', { runId: id }));
-      if (cancelAsked === id) cancelAsked = null;
+      if (cancellingRunId === id) cancellingRunId = null;
     } else if (agreed && run.state === 'failed' && !replacesData(run))
       await shell.attempt(shell.client.call('run.undo', { runId: run.id }));
   }
@@ -168,12 +173,12 @@
     {/if}
     <ol bind:this={list}>
       {#each run.steps as step (step.id)}
-        {#snippet ways()}<WaysOut {run} {step} {onShell} />{/snippet}
+        {#snippet recoveryButtons()}<WaysOut {run} {step} {onShell} />{/snippet}
         <StepRow
           {run}
           {step}
           {lab}
-          help={step.state === 'failed' && run.state === 'failed' && refusal === null ? ways : undefined}
+          help={step.state === 'failed' && run.state === 'failed' && refusal === null ? recoveryButtons : undefined}
         />
       {/each}
     </ol>

@@ -11,12 +11,16 @@
   import { undoQuestion } from './questions.ts';
   import { causeOf, replacesData } from './run-text.ts';
 
+  /**
+   * The cause of a failed run and the choices that it leaves, shown below the failed step: retry, open a shell, keep
+   * the lab as it is, or undo.
+   */
   interface Props {
-    /** A failed run that waits for a decision. */
+    /** A failed run that is waiting for the user's decision. */
     run: RunView;
-    /** The failed step. Undefined if the run failed before its first step, or while it was undone. */
+    /** The failed step. Undefined if the run failed before its first step, or while it was being undone. */
     step: StepView | undefined;
-    /** Goes to the lab and opens a shell on that node. */
+    /** Navigates to the lab and opens a shell on a node. */
     onShell: (node: string) => void;
   }
   let { run, step, onShell }: Props = $props();
@@ -24,19 +28,22 @@
   let busy = $state(false);
 
   const fix = $derived(step?.error?.fix ?? run.error?.fix);
-  /** The node of the step. Undefined for a step on the engine or on all nodes. */
+  /** Where the step failed. If that is the engine or all nodes, `node` below is undefined. */
   const failedOn = $derived(step?.commands.find(({ state }) => state === 'failed')?.on ?? step?.on);
   const lab = $derived(shell.stores.lab(run.lab));
   const node = $derived(lab?.nodes.find(({ name }) => name === failedOn));
   const isDown = $derived(node?.state === 'stopped' || node?.state === 'created');
 
-  /** @param start a stopped node that the step needs */
-  async function retry(start?: string): Promise<void> {
-    if (start !== undefined && (await new Remedies(shell).check(run.lab, { do: 'start', nodes: [start] })) === 'no')
+  /** Retries the run. @param nodeToStart a stopped node that the step needs, which is started first */
+  async function retry(nodeToStart?: string): Promise<void> {
+    if (
+      nodeToStart !== undefined &&
+      (await new Remedies(shell).check(run.lab, { do: 'start', nodes: [nodeToStart] })) === 'no'
+    )
       return;
     busy = true;
-    if (start !== undefined)
-      await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: start, action: 'start' }));
+    if (nodeToStart !== undefined)
+      await shell.attempt(shell.client.call('node.act', { lab: run.lab, node: nodeToStart, action: 'start' }));
     const retried = await shell.attempt(shell.client.call('run.retry', { runId: run.id }));
     if (retried !== undefined) {
       shell.follow(run.lab, retried.runId, run.kind);

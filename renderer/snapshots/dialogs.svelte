@@ -3,6 +3,7 @@
   import NameDialog from './name-dialog.svelte';
   import { SnapshotTasks } from './snapshot-tasks.ts';
 
+  // Mounts the dialog that names a new snapshot, which any page can request through `shell.snapshotDialogs`.
   const shell = getShell();
   const { snapshotDialogs } = shell;
   const tasks = new SnapshotTasks(shell);

@@ -7,9 +7,12 @@ import { SnapshotTasks } from './snapshot-tasks.ts';
 
 const text = words.snapshots;
 
-/** Items of a lab's menu. @param isBusy whether a run is changing the lab */
+/**
+ * Builds the snapshot items of a lab's menu: take one, take one with a name, and restore.
+ * @param isBusy whether a run is changing the lab
+ */
 export function snapshotItems(shell: Shell, lab: string, isBusy: boolean): readonly MenuItem[] {
-  const [take, takeAs, restore] = tasksOf(shell, lab);
+  const [take, takeAs, restore] = createHandlers(shell, lab);
   return [
     { id: 'snapshot', title: text.take, separator: true, disabled: isBusy, run: take },
     { id: 'snapshot-as', title: text.takeAs, disabled: isBusy, run: takeAs },
@@ -17,9 +20,9 @@ export function snapshotItems(shell: Shell, lab: string, isBusy: boolean): reado
   ];
 }
 
-/** The same for the palette. */
+/** Builds the command palette's entries for taking and restoring a lab's snapshots. */
 export function snapshotActions(shell: Shell, lab: string): readonly Action[] {
-  const [take, takeAs, restore] = tasksOf(shell, lab);
+  const [take, takeAs, restore] = createHandlers(shell, lab);
   const group = words.palette.groups.labs;
   return [
     { id: `snapshot:${lab}`, group, title: text.takeOf(lab), run: take },
@@ -28,7 +31,7 @@ export function snapshotActions(shell: Shell, lab: string): readonly Action[] {
   ];
 }
 
-const tasksOf = (shell: Shell, lab: string) =>
+const createHandlers = (shell: Shell, lab: string) =>
   [
     () => void shell.attempt(new SnapshotTasks(shell).take(lab)),
     () => void (shell.snapshotDialogs.lab = lab),

@@ -7,6 +7,7 @@
   import Notice from '../parts/notice.svelte';
   import type { SnapshotTasks } from './snapshot-tasks.ts';
 
+  /** The dialog that asks for a name and takes a snapshot of a lab. An empty name selects the next free one. */
   interface Props {
     lab: string;
     tasks: SnapshotTasks;
@@ -20,7 +21,7 @@
   let error = $state.raw<WireError | null>(null);
   let taking = $state(false);
   let field = $state<HTMLInputElement | null>(null);
-  const isAboutName = $derived(error?.field === 'name');
+  const isNameError = $derived(error?.field === 'name');
 
   async function take(event: SubmitEvent): Promise<void> {
     event.preventDefault();
@@ -28,8 +29,8 @@
     taking = true;
     error = null;
     try {
-      const given = name.trim();
-      await tasks.take(lab, given === '' ? undefined : given);
+      const trimmedName = name.trim();
+      await tasks.take(lab, trimmedName === '' ? undefined : trimmedName);
       onClose();
     } catch (thrown) {
       error = toWireError(thrown);
@@ -41,14 +42,14 @@
 
 <Dialog open title={text.nameTitle(lab)} lead={text.nameLead} {onClose} focus={() => field}>
   <form id={form} onsubmit={(event) => void take(event)}>
-    {#if error !== null && !isAboutName}
+    {#if error !== null && !isNameError}
       <Notice kind="danger" urgent title={error.message} text={error.fix ?? ''} />
     {/if}
     <Field
       title={text.name}
       help={text.nameHelp}
-      error={isAboutName ? error?.message : undefined}
-      fix={isAboutName ? error?.fix : undefined}
+      error={isNameError ? error?.message : undefined}
+      fix={isNameError ? error?.fix : undefined}
     >
       {#snippet control({ id, describedBy, invalid })}
         <input

@@ -8,14 +8,15 @@ import { words } from '../lib/words.ts';
 const text = words.snapshots;
 
 /**
- * Asked before a lab is replaced by a snapshot: what is lost, which nodes are removed and which restored.
- * @param now milliseconds since 1970
+ * Builds the confirmation for restoring a snapshot over an existing lab. It says what is lost, and which nodes were
+ * added or removed since.
+ * @param now the current time in milliseconds since 1970
  */
 export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present: LabSummary, now: number): Question {
-  const saved = nodes.map((node) => node.name);
-  const there = present.nodes.filter(({ state }) => state !== 'gone').map((node) => node.name);
-  const added = there.filter((node) => !saved.includes(node));
-  const removed = saved.filter((node) => !there.includes(node));
+  const snapshotNodes = nodes.map((node) => node.name);
+  const currentNodes = present.nodes.filter(({ state }) => state !== 'gone').map((node) => node.name);
+  const added = currentNodes.filter((node) => !snapshotNodes.includes(node));
+  const removed = snapshotNodes.filter((node) => !currentNodes.includes(node));
   return {
     title: text.askRestore(lab, name),
     lead: [
@@ -29,7 +30,10 @@ export function restoreQuestion({ lab, name, takenAt, nodes }: Snapshot, present
   };
 }
 
-/** @param labExists false if the lab was destroyed, so that only its snapshots are left */
+/**
+ * Builds the confirmation for removing a snapshot.
+ * @param labExists false if the lab was destroyed, so that only its snapshots are left
+ */
 export function removeQuestion({ lab, name, bytes }: Snapshot, labExists: boolean): Question {
   return {
     title: text.askRemove(name),

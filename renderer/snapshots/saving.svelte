@@ -11,22 +11,25 @@
   const text = words.snapshots;
   const shell = getShell();
   const run = $derived(shell.stores.savingOf(lab));
-  let cancelled = $state<string | null>(null);
+  let cancelledRunId = $state<string | null>(null);
 
-  /** Does not ask first, because only the unfinished snapshot is lost. */
+  /** Cancels without confirmation, because only the unfinished snapshot is lost. */
   async function cancel(runId: string): Promise<void> {
-    cancelled = runId;
+    cancelledRunId = runId;
     await shell.attempt(shell.client.call('run.cancel', { runId }));
   }
 </script>
 
-<!-- On the canvas, because it explains why the nodes are paused. -->
+<!--
+  A notice while a snapshot is being taken, with a Cancel button. It is on the canvas because it explains why the nodes
+  are paused.
+-->
 <div class="place" role="status">
   {#if run !== undefined}
     <div class="saving">
       <Mark kind="run" />
       <span>{text.saving(run.snapshot ?? '')}</span>
-      <Button small busy={cancelled === run.id} onclick={() => void cancel(run.id)}>{words.common.cancel}</Button>
+      <Button small busy={cancelledRunId === run.id} onclick={() => void cancel(run.id)}>{words.common.cancel}</Button>
     </div>
   {/if}
 </div>

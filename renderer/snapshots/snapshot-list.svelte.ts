@@ -4,55 +4,55 @@ import type { Snapshot } from '../../shared/model/snapshot.ts';
 import type { Shell } from '../lib/shell.svelte.ts';
 
 /**
- * The snapshots of one lab or of all labs. There is no topic for them, so they are loaded again when a run begins or
- * ends, or a lab is created or removed.
+ * A reactive list of the snapshots of one lab or of all labs. The backend has no subscription topic for them, so they
+ * are reloaded when a run begins or ends, or a lab is created or removed.
  */
 export class SnapshotList {
   #all = $state.raw<readonly Snapshot[] | null>(null);
   #error = $state.raw<WireError | null>(null);
-  /** Labs that were being changed by a run when the newest call was made. */
-  #changing: readonly string[] = [];
-  /** Number of the newest call. Answers to earlier calls are ignored. */
-  #calls = 0;
+  /** The labs that a run was changing when the list was last requested. */
+  #busyLabs: readonly string[] = [];
+  /** The sequence number of the newest request. Responses to earlier ones are ignored. */
+  #lastRequestId = 0;
 
   constructor(
     private readonly shell: Shell,
     private readonly lab?: string,
   ) {}
 
-  /** Newest first. Null until they are loaded. */
+  /** The snapshots, newest first. Null until they are loaded. */
   get all(): readonly Snapshot[] | null {
     return this.#all;
   }
-  /** Why they could not be loaded. */
+  /** The error that prevented loading them, or null. */
   get error(): WireError | null {
     return this.#error;
   }
 
-  /** The snapshot that a lab is only partly restored to, after an interrupted restore. */
+  /** Returns the name of the snapshot to which a lab is only partly restored, after an interrupted restore. */
   restoring(lab: string): string | undefined {
-    const found = this.#all?.find((snapshot) => snapshot.lab === lab && snapshot.restoring === true)?.name;
-    // The run may have ended since then. The next answer will include its result.
-    return this.#changing.includes(lab) ? undefined : found;
+    const snapshotName = this.#all?.find((snapshot) => snapshot.lab === lab && snapshot.restoring === true)?.name;
+    // If a run was changing the lab, the restore may have finished since. The next response will include its result.
+    return this.#busyLabs.includes(lab) ? undefined : snapshotName;
   }
 
   async read(): Promise<void> {
-    const call = (this.#calls += 1);
-    const changing = (this.shell.stores.runs ?? []).map((run) => run.lab);
+    const requestId = (this.#lastRequestId += 1);
+    const busyLabs = (this.shell.stores.runs ?? []).map((run) => run.lab);
     try {
-      const all = await this.shell.client.call('snapshot.list', this.lab === undefined ? {} : { lab: this.lab });
-      if (call !== this.#calls) return;
-      this.#changing = changing;
-      this.#all = all;
+      const snapshots = await this.shell.client.call('snapshot.list', this.lab === undefined ? {} : { lab: this.lab });
+      if (requestId !== this.#lastRequestId) return;
+      this.#busyLabs = busyLabs;
+      this.#all = snapshots;
       this.#error = null;
     } catch (thrown) {
-      if (call === this.#calls) this.#error = toWireError(thrown);
+      if (requestId === this.#lastRequestId) this.#error = toWireError(thrown);
     }
   }
 
-  /** Keeps the list up to date. Has to be called while a component is created. */
+  /** Creates the effect that keeps the list up to date. Call it during a component's initialisation. */
   readonly follow = (): void => {
-    // As text, so that the same labs and runs do not cause a new call.
+    // Join into strings, so that unchanged labs and runs do not cause a new request.
     const labs = $derived(this.shell.stores.labs?.map(({ name }) => name).join(' '));
     const runs = $derived(this.shell.stores.runs?.map(({ id, state }) => `${id} ${state}`).join(' '));
     const engine = $derived(this.shell.stores.engine?.state);

@@ -4,20 +4,22 @@ import type { Shell } from '../lib/shell.svelte.ts';
 import { words } from '../lib/words.ts';
 import { removeQuestion, restoreQuestion } from './questions.ts';
 
-/** Actions on snapshots, with their questions. */
+/**
+ * Takes, restores and removes snapshots from the user interface, with the confirmations and toasts that belong to each.
+ */
 export class SnapshotTasks {
   constructor(private readonly shell: Shell) {}
 
   /**
-   * Takes a snapshot. A toast reports its end.
-   * @param name default: the next free name
-   * @throws LabError like `snapshot.take`
+   * Starts taking a snapshot. A toast reports when it has finished.
+   * @param name defaults to the next free name
+   * @throws LabError from `snapshot.take`
    */
   async take(lab: string, name?: string): Promise<void> {
     const taken = await this.shell.client.call('snapshot.take', { lab, ...(name === undefined ? {} : { name }) });
     const unwatch = this.shell.client.subscribe('run', { runId: taken.runId }, (run) => {
       this.#report(run, taken.name);
-      // The first value can arrive before `subscribe` has returned.
+      // Unsubscribe in a microtask, because the first value can arrive before `subscribe` has returned.
       if (run.state !== 'running' && run.state !== 'failed' && run.state !== 'undoing') queueMicrotask(() => unwatch());
     });
   }
@@ -29,14 +31,17 @@ export class SnapshotTasks {
       const run = () => router.go({ page: 'run', runId: id });
       toasts.show({ mark: 'ok', title: text.saved(lab, name), action: { title: words.run.steps, run } });
     }
-    // The page of the lab shows the steps of the failed run anyway.
+    // No toast is needed on the lab's own page, which shows the steps of the failed run.
     const isOnLab = router.route.page === 'lab' && router.route.lab === lab;
     if (state !== 'failed' || isOnLab) return;
     const run = () => router.go({ page: 'lab', lab });
     toasts.show({ mark: 'danger', title: text.notSaved(lab, name), action: { title: text.show, run } });
   }
 
-  /** Asks first if the lab still exists, then goes to the lab. Returns whether the restore has begun. */
+  /**
+   * Restores a snapshot, after confirmation if its lab still exists, and navigates to the lab. Returns whether the
+   * restore has started.
+   */
   async restore(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
     const { questions, router, stores } = this.shell;
@@ -49,7 +54,7 @@ export class SnapshotTasks {
     return true;
   }
 
-  /** Restores the rest after a cancelled restore. */
+  /** Completes a restore that was cancelled or interrupted. */
   async finishRestore(lab: string): Promise<void> {
     const started = await this.shell.attempt(this.shell.callApproved('lab.finish', { lab }));
     if (started === undefined) return;
@@ -57,7 +62,7 @@ export class SnapshotTasks {
     this.shell.router.go({ page: 'lab', lab });
   }
 
-  /** Asks first. Returns whether it was removed. */
+  /** Removes a snapshot after confirmation. Returns whether it was removed. */
   async remove(snapshot: Snapshot): Promise<boolean> {
     const { lab, name } = snapshot;
     const { client, questions, stores } = this.shell;

@@ -9,13 +9,13 @@ import { words } from '../lib/words.ts';
 
 const text = words.walkthrough.action;
 
-/** What actions are called by their recipes. */
+/** Looks up the display titles of a recipe's action and of a recipe. */
 export interface ActionNames {
   action(id: string): string | undefined;
   recipe(kind: string): string | undefined;
 }
 
-/** What one of Quorate's own commands does, e.g. `Kill node-1`. */
+/** Describes what a `quorate` command in a walkthrough does, e.g. `Kill node-1`. */
 export function actionTitle(action: LabAction, names: ActionNames): string {
   switch (action.verb) {
     case 'node':

@@ -9,11 +9,11 @@
   import CommandOutcome from './command-outcome.svelte';
   import { getWalkthrough } from './context.ts';
 
+  /**
+   * A `quorate` command in a walkthrough step, with a button that runs it. Nodes do not have Quorate, so it is shown as
+   * a description of what it does, not as something to type.
+   */
   interface Props {
-    /**
-     * One of Quorate's own commands. The nodes do not have it, so it is shown as what it does, not as something to
-     * type.
-     */
     command: CommandBlock;
     action: LabAction;
   }

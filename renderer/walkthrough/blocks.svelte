@@ -7,6 +7,10 @@
   import Question from './question.svelte';
   import Self from './blocks.svelte';
 
+  /**
+   * Renders the parsed Markdown blocks of a walkthrough step in the pane, including its commands, checks, questions and
+   * collapsible parts.
+   */
   interface Props {
     blocks: readonly Block[];
   }

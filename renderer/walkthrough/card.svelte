@@ -1,5 +1,5 @@
 <script lang="ts" module>
-  /** `featured`: the main thing to do on Home. `next`: a small card. `row`: one of a list. */
+  /** The card's style. `featured`: the main suggestion on Home. `next`: a small card. `row`: an entry in a list. */
   export type CardForm = 'featured' | 'next' | 'row';
 </script>
 
@@ -12,12 +12,13 @@
   import Icon from '../parts/icon.svelte';
   import { isBegun, isFinished } from './walkthrough-tasks.ts';
 
+  /** A walkthrough on Home: its title, summary, duration and progress, with a button that starts or continues it. */
   interface Props {
     card: WalkthroughCard;
-    /** Its place in the course, counted from 1. Missing if it has none. */
+    /** The walkthrough's position in the course, counted from 1. Omitted if it is not part of the course. */
     number?: number | undefined;
     form: CardForm;
-    /** False while there is no engine. */
+    /** Whether it can be started. False while no engine is available. */
     enabled: boolean;
     busy: boolean;
     onStart: () => void;
@@ -25,9 +26,9 @@
   let { card, number, form, enabled, busy, onStart }: Props = $props();
 
   const text = words.walkthrough;
-  const done = $derived(card.progress?.done ?? 0);
+  const doneSteps = $derived(card.progress?.done ?? 0);
   const finished = $derived(isFinished(card));
-  const button = $derived(isBegun(card) ? text.resume : finished ? text.again : text.start);
+  const buttonLabel = $derived(isBegun(card) ? text.resume : finished ? text.again : text.start);
 </script>
 
 <li class={form === 'row' ? 'listed' : form}>
@@ -41,7 +42,7 @@
     <p class="sub" title={form === 'row' ? undefined : card.summary}>{card.summary}</p>
     <p class="facts">
       {text.minutes(card.minutes)} · {text.needs(card.needs.nodes, card.recipeTitle)}
-      {#if finished}· {text.finished}{:else if done > 0}· {text.progress(done, card.steps.length)}{/if}
+      {#if finished}· {text.finished}{:else if doneSteps > 0}· {text.progress(doneSteps, card.steps.length)}{/if}
     </p>
   </div>
   <Button
@@ -50,10 +51,10 @@
     {...form === 'row' ? {} : { icon: Play }}
     disabled={!enabled}
     {busy}
-    aria-label="{button}: {card.title}"
+    aria-label="{buttonLabel}: {card.title}"
     onclick={onStart}
   >
-    {button}
+    {buttonLabel}
   </Button>
 </li>
 
@@ -82,7 +83,7 @@
   .title {
     display: block;
   }
-  /* The title and the summary have the whole width, and the button stands beside the facts. */
+  /* The title and the summary span the whole width, and the button is beside the facts. */
   .next {
     display: grid;
     grid-template-columns: minmax(0, 1fr) auto;

@@ -5,12 +5,13 @@
   import Card, { type CardForm } from './card.svelte';
   import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
+  /** A list of walkthrough cards on Home. It starts the one that the user chooses. */
   interface Props {
     cards: readonly WalkthroughCard[];
     form: CardForm;
-    /** All walkthroughs, which gives the shipped ones their numbers. */
+    /** All walkthroughs in order, from which the shipped ones get their numbers. */
     course?: readonly WalkthroughCard[];
-    /** Shows an error under that title. */
+    /** Runs `work`, and shows any error under the given title. */
     attempt: (title: string, work: () => Promise<void>) => Promise<void>;
   }
   let { cards, form, course, attempt }: Props = $props();

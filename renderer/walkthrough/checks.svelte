@@ -6,6 +6,9 @@
   import { getWalkthrough } from './context.ts';
   import Inline from './inline.svelte';
 
+  /**
+   * The checklist of a walkthrough step. Each check shows whether the lab currently meets it, and what was observed.
+   */
   interface Props {
     checks: readonly Check[];
   }
@@ -15,7 +18,7 @@
   const marks = { done: 'ok', open: 'todo', unknown: 'warn' } as const;
 
   const views = $derived(walkthrough.view?.checks ?? {});
-  const done = $derived(checks.filter(({ id }) => views[id]?.state === 'done').length);
+  const doneCount = $derived(checks.filter(({ id }) => views[id]?.state === 'done').length);
 </script>
 
 <section aria-label={text.checks}>
@@ -39,7 +42,7 @@
       </li>
     {/each}
   </ul>
-  <p class="unseen" role="status">{text.checksDone(done, checks.length)}</p>
+  <p class="unseen" role="status">{text.checksDone(doneCount, checks.length)}</p>
 </section>
 
 <style>

@@ -6,22 +6,27 @@
   import { getWalkthrough } from './context.ts';
   import Output from './output.svelte';
 
+  /**
+   * The notes and the output below a command in a walkthrough step. If the command failed or needs a value from an
+   * earlier step, it offers to go to that step or to restart this one.
+   */
   interface Props {
     view: CommandView;
+    /** Whether the walkthrough expects this command to fail. */
     fails: boolean;
   }
   let { view, fails }: Props = $props();
   const walkthrough = getWalkthrough();
   const text = words.walkthrough;
 
-  const at = $derived(walkthrough.view?.at ?? 0);
-  const earlier = $derived(view.values.find(({ shown, step }) => shown === null && step < at));
-  const isStuck = $derived(view.state === 'failed' || earlier !== undefined);
+  const currentStep = $derived(walkthrough.view?.at ?? 0);
+  const missingEarlierValue = $derived(view.values.find(({ shown, step }) => shown === null && step < currentStep));
+  const isStuck = $derived(view.state === 'failed' || missingEarlierValue !== undefined);
   const notes = $derived(
     [
       ...view.values.map(({ name, shown, step }) => {
         if (shown !== null) return text.value(name, shown);
-        return step < at ? text.missingFrom(name, step + 1) : text.missing(name);
+        return step < currentStep ? text.missingFrom(name, step + 1) : text.missing(name);
       }),
       fails && view.state !== 'done' && view.state !== 'failed' ? text.fails : '',
       view.note,
@@ -35,12 +40,14 @@
     {#if view.output !== ''}<Output text={view.output} />{/if}
     {#if isStuck}
       <div class="ways">
-        {#if earlier !== undefined}
-          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.go(earlier.step)}>
-            {text.showStep(earlier.step + 1)}
+        {#if missingEarlierValue !== undefined}
+          <Button small disabled={walkthrough.isWorking} onclick={() => walkthrough.go(missingEarlierValue.step)}>
+            {text.showStep(missingEarlierValue.step + 1)}
           </Button>
         {/if}
-        <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(at)}>{text.restart}</Button>
+        <Button small disabled={walkthrough.isWorking} onclick={() => void walkthrough.jump(currentStep)}>
+          {text.restart}
+        </Button>
       </div>
     {/if}
   </div>

@@ -11,6 +11,10 @@
   import CommandOutcome from './command-outcome.svelte';
   import { getWalkthrough } from './context.ts';
 
+  /**
+   * A command in a walkthrough step. A click on it types it into its node's terminal, and the Run button also presses
+   * Enter. A `quorate` command is shown by action.svelte instead.
+   */
   interface Props {
     command: CommandBlock;
   }
@@ -25,7 +29,7 @@
   const status = $derived(progress === 'done' && command.fails ? 'failedAsMeant' : progress);
   const marks = { running: 'run', done: 'ok', failedAsMeant: 'stopped', failed: 'danger' } as const;
 
-  /** A double click runs it once. */
+  /** Runs the command, ignoring the second click of a double-click. */
   function run({ detail }: MouseEvent): void {
     if (detail < 2) void walkthrough.type(command, true);
   }

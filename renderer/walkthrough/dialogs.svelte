@@ -3,6 +3,7 @@
   import DraftDialog from './draft-dialog.svelte';
   import FileDialog from './file-dialog.svelte';
 
+  // Mounts the walkthrough dialog that a page has requested: the review of a walkthrough file, or a recorded draft.
   const { walkthroughDialogs } = getShell();
   const shown = $derived(walkthroughDialogs.shown);
   const onClose = () => walkthroughDialogs.close();

@@ -8,6 +8,9 @@
   import CopyButton from '../parts/copy-button.svelte';
   import Dialog from '../parts/dialog.svelte';
 
+  /**
+   * The dialog that shows the Markdown draft of a walkthrough recorded in a lab, with buttons to try, save or copy it.
+   */
   interface Props {
     lab: string;
     draft: WalkthroughDraft;

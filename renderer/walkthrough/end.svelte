@@ -6,6 +6,10 @@
   import RichText from '../parts/rich-text.svelte';
   import { getWalkthrough } from './context.ts';
 
+  /**
+   * The last page of the walkthrough pane: what was learned, the unfinished steps, the next walkthrough, and a button
+   * that destroys the lab.
+   */
   interface Props {
     view: WalkthroughView;
     end: WalkthroughEnd;

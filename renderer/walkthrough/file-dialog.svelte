@@ -12,6 +12,10 @@
   import { WalkthroughTasks } from './walkthrough-tasks.ts';
   import Unbroken from '../parts/unbroken.svelte';
 
+  /**
+   * The dialog that asks before starting a walkthrough from a user's file. It lists the commands that the file can run
+   * and the privileges that its labs need, or else its validation errors.
+   */
   interface Props {
     name: string;
     lab?: string;
@@ -23,28 +27,31 @@
   const text = words.walkthrough;
   let file = $state.raw<WalkthroughFile | null>(null);
   let isStarting = $state(false);
-  let safe = $state<HTMLButtonElement | null>(null);
+  let cancelButton = $state<HTMLButtonElement | null>(null);
 
-  // The file is read again after each change, so that its author sees here what is left to correct.
+  // The file is read again after each change, so that its author sees here which errors remain.
   $effect(() => shell.client.subscribe('walkthroughFile', { name }, (value) => (file = value)));
 
-  let existing = $state.raw<LabRequest | null>(null);
+  let existingRequest = $state.raw<LabRequest | null>(null);
   $effect(() => {
     if (lab !== undefined)
-      void shell.attempt(shell.client.call('lab.inspect', { lab }).then(({ request }) => (existing = request)));
+      void shell.attempt(shell.client.call('lab.inspect', { lab }).then(({ request }) => (existingRequest = request)));
   });
-  /** The version of the file whose rights over the host were confirmed. */
-  let allowed = $state.raw<WalkthroughFile | null>(null);
-  const rights = $derived(rightsOf(file?.labs ?? [], existing));
-  const isOverHost = $derived(rights.overHost.length > 0);
+  /**
+   * The version of the file whose host privileges the user has confirmed. A change of the file needs a new
+   * confirmation.
+   */
+  let confirmedFile = $state.raw<WalkthroughFile | null>(null);
+  const rights = $derived(rightsOf(file?.labs ?? [], existingRequest));
+  const needsHostRights = $derived(rights.overHost.length > 0);
   const fileName = $derived(name.split(/[\\/]/).at(-1) ?? name);
   const walkthrough = $derived(file?.walkthrough ?? null);
   const title = $derived(walkthrough === null ? fileName : text.confirm(walkthrough.title));
-  const hasMistakes = $derived((file?.problems.length ?? 0) > 0);
+  const hasErrors = $derived((file?.problems.length ?? 0) > 0);
 
   async function start(): Promise<void> {
     isStarting = true;
-    const started = await shell.attempt(tasks.startConfirmed(name, lab, isOverHost).then(() => true));
+    const started = await shell.attempt(tasks.startConfirmed(name, lab, needsHostRights).then(() => true));
     isStarting = false;
     if (started === true) onClose();
   }
@@ -56,9 +63,9 @@
   {...walkthrough === null ? {} : { lead: text.confirmLead }}
   width={640}
   {onClose}
-  focus={() => safe}
+  focus={() => cancelButton}
 >
-  {#if hasMistakes}
+  {#if hasErrors}
     <Problems title={text.fileMistakes} problems={file?.problems ?? []} />
   {:else if file !== null}
     {#if file.commands.length > 0}<p class="count">{text.commandCount(file.commands.length)}</p>{/if}
@@ -80,13 +87,13 @@
         </ul>
       </div>
     {/each}
-    {#if isOverHost}
+    {#if needsHostRights}
       <Notice kind="danger" title={text.hostRights} text={rights.overHost.map((right) => `${right}.`).join(' ')}>
         <label>
           <input
             type="checkbox"
-            checked={allowed === file}
-            onchange={(event) => (allowed = event.currentTarget.checked ? file : null)}
+            checked={confirmedFile === file}
+            onchange={(event) => (confirmedFile = event.currentTarget.checked ? file : null)}
           />
           {text.allowHostRights}
         </label>
@@ -95,10 +102,10 @@
     {#if file.warnings?.length}<Problems title={text.fileWarnings} problems={file.warnings} />{/if}
   {/if}
   {#snippet actions()}
-    <Button bind:element={safe} onclick={onClose}>{words.common.cancel}</Button>
+    <Button bind:element={cancelButton} onclick={onClose}>{words.common.cancel}</Button>
     <Button
       kind="primary"
-      disabled={walkthrough === null || hasMistakes || !shell.canDeploy || (isOverHost && allowed !== file)}
+      disabled={walkthrough === null || hasErrors || !shell.canDeploy || (needsHostRights && confirmedFile !== file)}
       busy={isStarting}
       onclick={() => void start()}
     >

@@ -3,6 +3,7 @@
   import { getLab } from '../lab/lab-state.svelte.ts';
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 
+  /** A frame around the node, database or headline that the hovered or focused words of a walkthrough refer to. */
   interface Props {
     walkthrough: WalkthroughState;
   }
@@ -10,15 +11,15 @@
   const lab = getLab();
   let box = $state.raw<DOMRect | null>(null);
 
-  /** The element on the screen that a target means now. */
-  function elementOf(target: Target): Element | null {
+  /** Finds the element on the screen that a target currently refers to. */
+  function findElement(target: Target): Element | null {
     if (target.kind === 'verdict') return document.querySelector('[data-verdict]');
     if (target.kind === 'database') return document.querySelector(`[data-database="${CSS.escape(target.database)}"]`);
     const node = walkthrough.nodeOf(target);
     return node === null ? null : document.querySelector(`[data-node="${CSS.escape(node)}"]`);
   }
 
-  // Follows the element while it is pointed at: the leader can change, and the canvas can move.
+  // Track the element on every frame, because the leader can change and the canvas can move.
   $effect(() => {
     const target = walkthrough.pointed;
     if (target === null || lab.live === null) {
@@ -27,7 +28,7 @@
     }
     let frame = 0;
     const follow = () => {
-      const next = elementOf(target)?.getBoundingClientRect() ?? null;
+      const next = findElement(target)?.getBoundingClientRect() ?? null;
       if (next === null || next.left !== box?.left || next.top !== box.top || next.width !== box.width) box = next;
       frame = requestAnimationFrame(follow);
     };

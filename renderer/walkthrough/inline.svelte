@@ -4,6 +4,10 @@
   import Self from './inline.svelte';
   import { getWalkthrough } from './context.ts';
 
+  /**
+   * Renders inline Markdown in a walkthrough. A `pointer` highlights a part of the lab on hover, and selects it on
+   * click.
+   */
   interface Props {
     content: readonly Inline[];
   }

@@ -1,6 +1,7 @@
 <script lang="ts">
   import { words } from '../lib/words.ts';
 
+  /** A block of command output in the walkthrough pane. */
   interface Props {
     /** What a command printed. */
     text: string;

@@ -17,6 +17,10 @@
   import Problems from './problems.svelte';
   import type { WalkthroughState } from './walkthrough-state.svelte.ts';
 
+  /**
+   * The walkthrough pane at the left of the lab screen: the current step or the final page, a progress bar, and the
+   * buttons to go back, go on, or have Quorate do the step.
+   */
   interface Props {
     view: WalkthroughView;
     walkthrough: WalkthroughState;
@@ -34,11 +38,11 @@
     const hasChecks = Object.keys(view.checks).length > 0;
     return hasChecks ? commands.length > 0 && !view.complete : commands.some(({ state }) => state !== 'done');
   });
-  const missed = $derived(text.missed(view.missed.map((index) => index + 1)));
-  const page = $derived(view.end === null ? view.step.id : '');
+  const missedText = $derived(text.missed(view.missed.map((index) => index + 1)));
+  const pageKey = $derived(view.end === null ? view.step.id : '');
   const title = $derived(view.end === null ? view.step.title : text.end);
-  const place = $derived(view.end === null ? text.step(view.title, view.at + 1, view.steps.length) : view.title);
-  const onward = $derived.by(() => {
+  const positionText = $derived(view.end === null ? text.step(view.title, view.at + 1, view.steps.length) : view.title);
+  const nextButton = $derived.by(() => {
     if (view.end !== null) return { title: text.keepLab, run: () => void walkthrough.leave() };
     if (isLast) return { title: text.finish, run: () => walkthrough.finish() };
     return { title: view.complete ? text.next : text.skip, run: () => walkthrough.go(view.at + 1) };
@@ -67,9 +71,9 @@
     },
   ]);
 
-  // A new step begins at its top.
+  // Scroll to the top when the step changes.
   $effect(() => {
-    void page;
+    void pageKey;
     body?.scrollTo(0, 0);
   });
   $effect(() => walkthrough.showTerminal());
@@ -81,7 +85,7 @@
       <p class="sub">
         <RichText text={view.error.message} />
         <RichText advice text={view.error.fix ?? ''} />
-        {#if view.missed.length > 0}{missed}{/if}
+        {#if view.missed.length > 0}{missedText}{/if}
       </p>
       {#snippet actions()}
         {#if view.waiting}<Button small onclick={() => walkthrough.go(view.at)}>{text.tryAgain}</Button>{/if}
@@ -95,7 +99,7 @@
 <PaneFrame
   name={text.pane}
   region="walkthrough"
-  {place}
+  place={positionText}
   {title}
   work={view.work?.message.split('\n')[0] ?? null}
   failure={view.error === null ? null : failure}
@@ -122,12 +126,12 @@
   {/if}
   {#if view.end === null && view.missed.length > 0 && !view.complete && !isBusy}
     <div class="missed" role="note">
-      <p class="t12">{missed}</p>
+      <p class="t12">{missedText}</p>
       <Button small onclick={() => void walkthrough.jump(view.at)}>{text.catchUp}</Button>
     </div>
   {/if}
   {#if view.end !== null}<End {view} end={view.end} />
-  {:else if !view.waiting}{#key page}<Blocks blocks={view.step.blocks} />{/key}
+  {:else if !view.waiting}{#key pageKey}<Blocks blocks={view.step.blocks} />{/key}
   {:else if view.error === null}<p class="dim">{text.waiting}</p>{/if}
 
   {#snippet workTools()}
@@ -143,8 +147,12 @@
       {/if}
     {/if}
     <span class="right">
-      <Button kind={view.complete && view.end === null ? 'primary' : 'plain'} disabled={isBusy} onclick={onward.run}>
-        {onward.title}
+      <Button
+        kind={view.complete && view.end === null ? 'primary' : 'plain'}
+        disabled={isBusy}
+        onclick={nextButton.run}
+      >
+        {nextButton.title}
       </Button>
     </span>
   {/snippet}

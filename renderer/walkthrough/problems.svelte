@@ -4,8 +4,9 @@
   import Notice from '../parts/notice.svelte';
   import RichText from '../parts/rich-text.svelte';
 
+  /** A notice that lists the validation errors or warnings of a walkthrough or experiment file, by line. */
   interface Props {
-    /** Says which version is shown instead. */
+    /** The heading. In the walkthrough pane, it says which version of the file is shown instead. */
     title: string;
     problems: readonly Problem[];
   }

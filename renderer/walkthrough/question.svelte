@@ -5,6 +5,9 @@
   import { getWalkthrough } from './context.ts';
   import Inline from './inline.svelte';
 
+  /**
+   * The choices of a multiple-choice question in a walkthrough. Each chosen answer shows whether it is right, and why.
+   */
   interface Props {
     question: QuestionBlock;
   }

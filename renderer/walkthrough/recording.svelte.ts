@@ -1,21 +1,24 @@
 import type { Shell } from '../lib/shell.svelte.ts';
 
-/** Whether the lab on the screen is recorded as a walkthrough, and what the menu does about it. */
+/**
+ * Tracks whether the user's work in the open lab is being recorded as a draft walkthrough, and starts and ends that
+ * recording.
+ */
 export class RecordingState {
-  #since = $state.raw<number | null>(null);
+  #startedAt = $state.raw<number | null>(null);
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: string,
   ) {}
 
-  /** For an effect. */
+  /** Subscribes to the recording's status, and returns the function that unsubscribes. Call it in an `$effect`. */
   readonly watch = (): (() => void) =>
-    this.shell.client.subscribe('recording', { lab: this.lab }, (since) => (this.#since = since));
+    this.shell.client.subscribe('recording', { lab: this.lab }, (since) => (this.#startedAt = since));
 
-  /** Reactive. */
+  /** Whether a recording is in progress. Reactive. */
   get isOn(): boolean {
-    return this.#since !== null;
+    return this.#startedAt !== null;
   }
 
   begin(): void {

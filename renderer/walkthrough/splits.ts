@@ -10,7 +10,10 @@ import { LabError } from '../../shared/errors.ts';
 import type { Question } from '../lib/questions.svelte.ts';
 import { words } from '../lib/words.ts';
 
-/** An action with the node that its role means now, for the question before it. Null if no single node has the role. */
+/**
+ * Resolves a role such as `leader` in a walkthrough's action to the node that has it now, for the confirmation. Returns
+ * null if no single node has the role.
+ */
 export function actionNow(action: LabAction, view: LabView | null): LabAction | null {
   if (view === null || !('node' in action) || action.node === null) return action;
   try {
@@ -21,14 +24,20 @@ export function actionNow(action: LabAction, view: LabView | null): LabAction | 
   }
 }
 
-/** The nodes that an action of a walkthrough brings back, and how. Null for any other action. */
+/**
+ * If a walkthrough's action brings nodes back (by starting, resuming or reconnecting them), returns it as a remedy, so
+ * that it can be checked for a second primary. Null for any other action.
+ */
 export function comebackOf(action: LabAction, view: LabView | null): Extract<Remedy, { nodes: unknown }> | null {
   if (action.verb !== 'node' || !isWayBack(action.action)) return null;
   const nodes = action.node === null ? (view?.nodes.map(({ name }) => name) ?? []) : [action.node];
   return { do: action.action, nodes };
 }
 
-/** The question before a promotion, with what it will do now. Null for any other action. */
+/**
+ * Builds the confirmation for a walkthrough's promotion, with a forecast of its effects. Returns null for any other
+ * action.
+ */
 export function promotionQuestion(
   view: LabView,
   action: LabAction,

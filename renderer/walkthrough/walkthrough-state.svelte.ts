@@ -23,56 +23,63 @@ import { WalkthroughTasks } from './walkthrough-tasks.ts';
 
 const text = words.walkthrough;
 
-interface Parts {
+interface WalkthroughStateDependencies {
   readonly first: { dismiss(): void };
   typeInto(node: string, command: string, busy?: readonly string[]): void;
   showShell(node: string, key?: string | null): void;
 }
 
-/** The walkthrough of the lab on the screen: what the pane shows, and what its buttons do. */
+/**
+ * The state of the open lab's walkthrough: what its pane shows, and the handlers for the pane's buttons and commands.
+ */
 export class WalkthroughState {
   #view = $state.raw<WalkthroughView | null>(null);
   #isOpen = $state(true);
   #pointed = $state.raw<Target | null>(null);
-  /** What a terminal was last shown for. The learner can choose another one afterwards. */
-  readonly #shown = { step: '', typing: '' };
-  /** Runs that belong to the walkthrough. The pane shows their progress, so their steps are not shown again. */
+  /**
+   * The step, and the terminal of "Do it for me", for which a terminal was last shown. It is shown only once, so that
+   * the learner can switch to another.
+   */
+  readonly #terminalShownFor = { step: '', typing: '' };
+  /** The ids of the runs that the walkthrough started. The pane shows their progress, so they get no card. */
   readonly #ownRuns = new SvelteSet<string>();
 
   constructor(
     private readonly shell: Shell,
     private readonly lab: LabState,
-    private readonly parts: Parts,
+    private readonly parts: WalkthroughStateDependencies,
     private readonly storage: Storage,
   ) {
     this.#isOpen = readStored(storage, lab.name, 'walkthrough', v.boolean()) ?? true;
   }
 
-  /** For an effect. The checks only run while the pane is open. */
+  /**
+   * Subscribes to the walkthrough while its pane is open, so that the checks only run then. Call it in an `$effect`.
+   */
   readonly watch = (): (() => void) | undefined => {
     if (!this.#isOpen) return undefined;
     return this.shell.client.subscribe(
       'walkthrough',
       { lab: this.lab.name },
-      (view) => this.#take(view),
-      () => this.#take(null),
+      (view) => this.#applyView(view),
+      () => this.#applyView(null),
     );
   };
 
-  #take(view: WalkthroughView | null): void {
+  #applyView(view: WalkthroughView | null): void {
     const runId = view?.work?.runId ?? null;
     if (runId !== null) this.#ownRuns.add(runId);
-    // Somebody who does a walkthrough needs no second introduction afterwards.
+    // Dismiss the first steps, because a user who does a walkthrough needs no second introduction.
     if (view !== null && this.#view === null) this.parts.first.dismiss();
     this.#view = view;
   }
 
-  /** Null while the lab has no walkthrough, or the pane is hidden. */
+  /** The walkthrough's view. Null if the lab has no walkthrough, or the pane is hidden. */
   get view(): WalkthroughView | null {
     return this.#isOpen ? this.#view : null;
   }
 
-  /** It is changing the lab at the moment. */
+  /** Whether the walkthrough is changing the lab at this moment. */
   get isWorking(): boolean {
     return this.#view !== null && this.#view.work !== null;
   }
@@ -91,7 +98,7 @@ export class WalkthroughState {
     keepStored(this.storage, this.lab.name, 'walkthrough', isOpen);
   }
 
-  /** What the words under the pointer stand for. */
+  /** The part of the lab that the hovered or focused words refer to, or null. */
   get pointed(): Target | null {
     return this.#pointed;
   }
@@ -100,7 +107,10 @@ export class WalkthroughState {
     this.#pointed = target;
   }
 
-  /** The node that a target means now, e.g. the present leader. Null for other things, and if there is none. */
+  /**
+   * Returns the node that a target currently refers to, e.g. the leader. Null for targets that are not nodes, and if
+   * there is no such node.
+   */
   nodeOf(target: Target): string | null {
     if (target.kind === 'node') return target.node;
     if (target.kind !== 'leader') return null;
@@ -108,7 +118,7 @@ export class WalkthroughState {
     return database === undefined ? null : quorumOf(database).leader;
   }
 
-  /** Selects what the words stand for. */
+  /** Selects the node or database that a target refers to. */
   choose(target: Target): void {
     const node = this.nodeOf(target);
     if (node !== null) this.lab.selectNode(node);
@@ -116,26 +126,26 @@ export class WalkthroughState {
   }
 
   /**
-   * For an effect. Shows the terminal of a step's first command when the step begins, and the one in which "Do it for
-   * me" types. Neither takes the keyboard.
+   * Shows the terminal of a step's first command when the step begins, and the terminal in which "Do it for me" types.
+   * Neither is focused. Call it in an `$effect`.
    */
   showTerminal(): void {
     const view = this.#view;
     if (view === null || view.waiting || view.end !== null) return;
     const { work, step, firstNode } = view;
     const typing = work?.terminal;
-    const place = typing === undefined ? '' : `${typing.node} ${typing.key ?? ''}`;
-    if (typing !== undefined && place !== this.#shown.typing)
+    const terminalKey = typing === undefined ? '' : `${typing.node} ${typing.key ?? ''}`;
+    if (typing !== undefined && terminalKey !== this.#terminalShownFor.typing)
       untrack(() => this.parts.showShell(typing.node, typing.key));
-    this.#shown.typing = place;
-    // A jump begins its step again.
-    if (work?.kind === 'jump') this.#shown.step = '';
-    if (work !== null || this.#shown.step === step.id) return;
-    this.#shown.step = step.id;
+    this.#terminalShownFor.typing = terminalKey;
+    // A jump restarts its step, so that step's terminal must be shown again.
+    if (work?.kind === 'jump') this.#terminalShownFor.step = '';
+    if (work !== null || this.#terminalShownFor.step === step.id) return;
+    this.#terminalShownFor.step = step.id;
     if (firstNode !== null) untrack(() => this.parts.showShell(firstNode));
   }
 
-  /** Types a command into the terminal of its node. @param enter also runs it */
+  /** Types a command into the terminal of its node. @param enter whether to press Enter too */
   async type({ id }: CommandBlock, enter: boolean): Promise<void> {
     const filled = await this.shell.attempt(
       this.shell.client.call('walkthrough.fill', { lab: this.lab.name, command: id }),
@@ -143,7 +153,7 @@ export class WalkthroughState {
     if (filled !== undefined) this.parts.typeInto(filled.node, keysFor(filled.text, enter), filled.busy);
   }
 
-  /** E.g. `Kill node-1`. */
+  /** Returns the title of an action, e.g. `Kill node-1`. */
   titleOf(action: LabAction): string {
     return actionTitle(action, {
       action: (id) => this.lab.recipe?.actions.find((action) => action.id === id)?.title,
@@ -151,7 +161,7 @@ export class WalkthroughState {
     });
   }
 
-  /** Whether a question comes before an action, because it can break something. */
+  /** Whether an action needs confirmation, because it can break something. */
   asks(action: LabAction): boolean {
     const { live } = this.lab;
     const comeback = comebackOf(action, live);
@@ -159,21 +169,25 @@ export class WalkthroughState {
     return action.verb === 'node' ? isHarm(action.action) : !['add-member', 'capture', 'heal'].includes(action.verb);
   }
 
-  /** Runs one of Quorate's own commands. Asks first, as the menus do. */
+  /** Runs a `quorate` command of the walkthrough, with the same confirmations as the menus. */
   async run({ id, action }: CommandBlock): Promise<void> {
     if (action === null) return;
-    const now = actionNow(action, this.lab.live);
-    const comeback = now && comebackOf(now, this.lab.live);
+    const resolved = actionNow(action, this.lab.live);
+    const comeback = resolved && comebackOf(resolved, this.lab.live);
     const checked = comeback && (await new Remedies(this.shell).check(this.lab.name, comeback, this.titleOf(action)));
     if (checked === 'no') return;
-    const asks = checked !== 'agreed' && this.asks(now ?? action);
-    if (asks && !(await this.shell.questions.ask(this.#question(now ?? action, id, now && this.lab.live)))) return;
+    const mustConfirm = checked !== 'agreed' && this.asks(resolved ?? action);
+    if (
+      mustConfirm &&
+      !(await this.shell.questions.ask(this.#buildQuestion(resolved ?? action, id, resolved && this.lab.live)))
+    )
+      return;
     this.lab.past.live();
     await this.shell.attempt(this.shell.client.call('walkthrough.run', { lab: this.lab.name, command: id }));
   }
 
-  /** @param view null if nothing can be forecast */
-  #question(action: LabAction, id: string, view: LabView | null): Question {
+  /** Builds the confirmation for an action. @param view the lab's view, or null if nothing can be forecast */
+  #buildQuestion(action: LabAction, id: string, view: LabView | null): Question {
     if (action.verb === 'node' && isHarm(action.action) && action.node !== null && view !== null)
       return harmQuestion(view, action.node, action.action, { lines: this.lab.nodeLines, measured: false });
     const info = action.verb === 'do' ? this.lab.recipe?.actions.find((one) => one.id === action.id) : undefined;
@@ -199,7 +213,7 @@ export class WalkthroughState {
     void this.shell.attempt(this.shell.client.call('walkthrough.show', { lab: this.lab.name, step }));
   }
 
-  /** Puts the lab back to the start of a step. */
+  /** After confirmation, restores the lab to its state at the start of a step. */
   async jump(step: number): Promise<void> {
     const view = this.#view;
     const target = view?.steps[step];
@@ -211,13 +225,14 @@ export class WalkthroughState {
       go: text.jumpGo,
       danger: true,
     });
-    // The pane shows an error of this.
+    // Ignore a failure here, because the pane shows the error.
     if (agreed) await this.shell.client.call('walkthrough.jump', { lab: this.lab.name, step }).catch(() => undefined);
   }
 
+  /** Has Quorate perform the current step ("Do it for me"). */
   async solve(): Promise<void> {
     this.lab.past.live();
-    // The pane shows an error of this.
+    // Ignore a failure here, because the pane shows the error.
     await this.shell.client.call('walkthrough.solve', { lab: this.lab.name }).catch(() => undefined);
   }
 
@@ -241,7 +256,7 @@ export class WalkthroughState {
     await this.shell.attempt(new WalkthroughTasks(this.shell).start(card));
   }
 
-  /** Asks first. */
+  /** Destroys the lab after confirmation. */
   async destroy(): Promise<void> {
     await new LabTasks(this.shell).destroy(this.lab.name);
   }

@@ -8,33 +8,36 @@ import { chooseWalkthrough } from './open-file.ts';
 
 const text = words.walkthrough;
 
-/** Starts walkthroughs from Home, the palette and a lab's menu. */
+/** Starts walkthroughs from Home, the command palette and a lab's menu. */
 export class WalkthroughTasks {
   constructor(private readonly shell: Shell) {}
 
   /**
-   * Starts or continues a walkthrough, and shows its lab. First asks if it is not part of Quorate.
-   * @param lab a lab to use; otherwise its own, which is deployed if it does not exist
+   * Starts or continues a walkthrough, and shows its lab. A walkthrough that does not ship with Quorate opens the
+   * review dialog first.
+   * @param lab an existing lab to use. By default, the walkthrough's own lab is used, and deployed if it does not exist
    */
   async start(card: WalkthroughCard, lab?: string): Promise<void> {
     if (card.shipped) return this.startConfirmed(card.name, lab);
     this.shell.walkthroughDialogs.open({ of: 'file', name: card.name, ...(lab === undefined ? {} : { lab }) });
   }
 
-  /** The same for a walkthrough whose commands the user has seen. */
+  /**
+   * Starts a walkthrough without the review dialog, because it ships with Quorate or the user has seen its commands.
+   */
   async startConfirmed(name: string, lab?: string, hostRights = false): Promise<void> {
-    const asked = {
+    const input = {
       name,
       confirmed: true,
       ...(hostRights ? { hostRights } : {}),
       ...(lab === undefined ? {} : { lab }),
     };
-    const started = await this.shell.callApproved('walkthrough.start', asked);
+    const started = await this.shell.callApproved('walkthrough.start', input);
     if (started.runId !== null) this.shell.follow(started.lab, started.runId, 'deploy');
     this.shell.router.go({ page: 'lab', lab: started.lab });
   }
 
-  /** The entries of the palette. */
+  /** Returns the command palette's entries that start a walkthrough or open a walkthrough file. */
   actions(cards: readonly WalkthroughCard[]): readonly Action[] {
     return [
       ...cards.map((card) => ({
@@ -53,9 +56,9 @@ export class WalkthroughTasks {
     ];
   }
 
-  /** The entries of the palette in an open lab: the walkthroughs that can be done in it. */
+  /** Returns the command palette's entries for the walkthroughs that can be done in an open lab. */
   labActions(lab: LabView): readonly Action[] {
-    return this.#fitting(lab).map((card) => ({
+    return this.#listSuitable(lab).map((card) => ({
       id: `walkthrough-in-lab:${card.name}`,
       group: text.group,
       title: text.startIn(lab.name, card.title),
@@ -63,9 +66,9 @@ export class WalkthroughTasks {
     }));
   }
 
-  /** A menu of the walkthroughs that can be done in a lab. Empty if there are none. */
+  /** Returns the submenu of the walkthroughs that can be done in a lab, or nothing if there are none. */
   menu(lab: LabView): readonly SubMenu[] {
-    const cards = this.#fitting(lab);
+    const cards = this.#listSuitable(lab);
     const items = cards.map((card) => ({
       id: card.name,
       title: card.title,
@@ -74,14 +77,15 @@ export class WalkthroughTasks {
     return cards.length === 0 ? [] : [{ id: 'walkthroughs', title: text.forLab, items }];
   }
 
-  #fitting({ request }: LabView): readonly WalkthroughCard[] {
+  #listSuitable({ request }: LabView): readonly WalkthroughCard[] {
     return this.shell.stores.walkthroughs.filter(({ needs }) => whyUnfit(needs, request) === null);
   }
 }
 
+/** Whether the user has done all steps of a walkthrough. */
 export const isFinished = ({ progress, steps }: WalkthroughCard): boolean => progress?.done === steps.length;
 
-/** Whether its lab still exists and some of it is left to do. */
+/** Whether a walkthrough can be continued: its lab still exists, and some steps are not done. */
 export function isBegun({ progress, steps }: WalkthroughCard): boolean {
   return progress !== null && progress.lab !== null && progress.done < steps.length;
 }
