@@ -18,7 +18,7 @@
   let { review, children }: Props = $props();
 
   const text = words.recipe;
-  /** The most files that start expanded. More would make the dialog slow. */
+  /** The maximum number of files that start expanded. More would make the dialog slow. */
   const maxExpandedFiles = 20;
   const isWorthReading = ({ path, change }: ReviewedFile) =>
     review.earlier === undefined || review.approved ? !path.endsWith('.md') : change !== 'same';

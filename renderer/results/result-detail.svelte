@@ -45,7 +45,7 @@
   }
   let { row, result, all, lab, onRunAgain }: Props = $props();
 
-  /** The most earlier runs listed under "The same test before". Compare… shows all of them. */
+  /** The maximum number of earlier runs listed under "The same test before". Compare… shows all of them. */
   const maxEarlierRuns = 5;
   const shell = getShell();
   const { client, stores } = shell;

@@ -1,5 +1,6 @@
 import type { Point } from './layout.ts';
 
+/** The direction of an arrow key. */
 export type Direction = 'left' | 'right' | 'up' | 'down';
 
 /**

@@ -94,8 +94,8 @@ export const tunnelKey = ({ from, to }: { readonly from: string; readonly to: st
   from < to ? `${from} — ${to}` : `${to} — ${from}`;
 
 /**
- * The most tunnels that are all drawn. With more, or with several rows, a badge shows their number, and only the
- * tunnels of the selected or hovered node are drawn.
+ * The maximum number of tunnels that are all drawn. With more, or with several rows, a badge shows their number, and
+ * only the tunnels of the selected or hovered node are drawn.
  */
 export const maxTunnels = 6;
 

@@ -18,7 +18,7 @@ export interface Happening {
 
 type Lab = Pick<LabView, 'databases' | 'at'>;
 
-/** The most events shown besides the current faults. The flight recorder has all of them. */
+/** The maximum number of events shown besides the current faults. The flight recorder has all of them. */
 const maxSteps = 4;
 
 const faultActions = ['change', 'die', 'pause', 'cut', 'no-leader', 'none-active', 'no-quorum', 'split'];

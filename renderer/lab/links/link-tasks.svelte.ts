@@ -9,7 +9,7 @@ import type { AskedLink, Scope } from './link-form.ts';
 
 const words = labWords.links;
 
-/** The most nodes for which the command palette has an entry for each pair. */
+/** The maximum number of nodes for which the command palette has an entry for each pair. */
 const maxNodesForPairEntries = 12;
 
 /** Sets and heals the faults of a lab's links, for the side panel, the canvas, menus and the palette. */

@@ -15,7 +15,7 @@
   }
   let { shown, above }: Props = $props();
 
-  /** The most rows shown. More would make each update of a large network slow. */
+  /** The maximum number of rows shown. More would make each update of a large network slow. */
   const maxRows = 200;
   const lab = getLab();
   const network = getNetwork();

@@ -60,7 +60,7 @@ export function subjectsOf(
 /** Whether any link has had a fault, so that the links get a lane. */
 export const hasLinkLane = (events: readonly LabEvent[]): boolean => events.some(({ type }) => type === 'link');
 
-/** The most gateways that get a lane. More lanes would take space from the canvas. */
+/** The maximum number of gateways that get a lane. More lanes would take space from the canvas. */
 export const mostGateways = 3;
 
 /** Lists the gateways that get a lane. If there are too many, those that moved most recently are chosen. */

@@ -42,8 +42,8 @@
    */
   const range = $derived(
     drill === null || drill.at === null
-      ? { since: firstEventAt, least: 60_000 }
-      : { since: drill.at - 1000, least: 10_000 },
+      ? { since: firstEventAt, minSpanMs: 60_000 }
+      : { since: drill.at - 1000, minSpanMs: 10_000 },
   );
   /**
    * The input of the time window. The clock is read once for all parts, because otherwise a bar that is drawn between

@@ -9,7 +9,7 @@ export interface Shown {
   /** The start of the period that should be fully visible: the drill or the first event. Null if there is neither. */
   readonly since: number | null;
   /** The shortest span to show, in milliseconds. */
-  readonly least: number;
+  readonly minSpanMs: number;
   readonly marks: readonly Mark[];
 }
 
@@ -30,10 +30,11 @@ export class RecordWindow {
 
   /** The visible span, in milliseconds. */
   get reach(): number {
-    const { since, least, present, marks } = this.shown();
+    const { since, minSpanMs, present, marks } = this.shown();
     const maxSpanMs = Math.max(5 * minuteMs, (present - (marks.at(-1)?.at ?? present)) * 1.1);
     return (
-      this.#chosenSpanMs ?? Math.min(maxSpanMs, Math.max(least, since === null ? least : (present - since) * 1.04))
+      this.#chosenSpanMs ??
+      Math.min(maxSpanMs, Math.max(minSpanMs, since === null ? minSpanMs : (present - since) * 1.04))
     );
   }
   /** The time at the right edge. It is the present, unless the cursor would then be outside the window. */

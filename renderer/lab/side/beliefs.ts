@@ -91,7 +91,7 @@ export function beliefs(database: DatabaseView): readonly Belief[] {
     const answers = isResponding(replica);
     const believedLeader = getBelievedLeader(replica);
     // Without votes, a replica is wrong if it is out of sync or one of several primaries. With votes, it is wrong if it
-    // names another leader, or is a voter while it or the database has none.
+    // names another leader, or is a voter while it names no leader or there is none.
     const isWrong = !votes
       ? followingOf(replica, database)?.state === 'outOfSync' || (leaders.length > 1 && leaders.includes(replica.node))
       : leader === null

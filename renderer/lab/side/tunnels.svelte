@@ -18,7 +18,7 @@
 
   const lab = getLab();
   const words = labWords.lab;
-  /** The most tunnels listed at first. A large lab has more than a thousand. */
+  /** The maximum number of tunnels listed at first. A large lab has more than a thousand. */
   const maxRows = 24;
   const notUp = $derived(tunnels.filter(({ state }) => state !== 'up'));
   /** Whether all tunnels are listed. This is the only way to select any tunnel with the keyboard. */

@@ -9,7 +9,10 @@ import type { Shape } from '../sides/shape.ts';
  */
 const getMaxLines = ({ rows, links }: Layout): number => (rows.length > 1 && links === undefined ? 2 : 5);
 
-/** The most lines that are drawn for one node. Beyond that, only its link to a second selected node is drawn. */
+/**
+ * The maximum number of lines that are drawn for one node. Beyond that, only its link to a second selected node is
+ * drawn.
+ */
 const maxLinesPerNode = 8;
 
 const touches = ({ from, to }: BadLink, node: string | undefined): boolean => from === node || to === node;

@@ -66,6 +66,7 @@ export const iconPaths = {
   dropped: 'M5.5 2h5L14 5.5v5L10.5 14h-5L2 10.5v-5zM6 6l4 4M10 6l-4 4',
   more: 'M3.5 8h.1M8 8h.1M12.5 8h.1',
 } as const;
+/** The name of one of the Network view's icons. */
 export type IconName = keyof typeof iconPaths;
 
 /** Returns the centre of a rectangle. */
