@@ -25,8 +25,8 @@ export function actionNow(action: LabAction, view: LabView | null): LabAction | 
 }
 
 /**
- * If a walkthrough's action brings nodes back (by starting, resuming or reconnecting them), returns it as a remedy, so
- * that it can be checked for a second primary. Null for any other action.
+ * If a walkthrough's action brings nodes back (by starting, restarting, resuming or reconnecting them), returns it as a
+ * remedy, so that it can be checked for a second primary. Null for any other action.
  */
 export function comebackOf(action: LabAction, view: LabView | null): Extract<Remedy, { nodes: unknown }> | null {
   if (action.verb !== 'node' || !isWayBack(action.action)) return null;
