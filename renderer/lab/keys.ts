@@ -56,14 +56,14 @@ export class LabKeys {
 
   /** Runs the lab shortcut for this key, and returns whether it was handled. */
   #handleLabKey(event: KeyboardEvent): boolean {
-    const { lab, callbacks: doors } = this;
+    const { lab, callbacks } = this;
     switch (keyOf('lab', event)) {
       case 'break':
-        doors.openBreak();
+        callbacks.openBreak();
         return true;
       case 'addNode':
         if (lab.recipe?.canResize !== true || lab.live?.runId !== null) return false;
-        doors.addNode();
+        callbacks.addNode();
         return true;
       case 'logical':
         if (lab.canvas !== 'cluster') return false;

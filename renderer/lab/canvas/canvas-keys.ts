@@ -65,26 +65,26 @@ export class CanvasKeys {
 
   #handleNodeKey(event: KeyboardEvent, name: string, target: HTMLElement): boolean {
     const direction = wayOf(event);
-    const { lab, callbacks: doors } = this;
+    const { lab, callbacks } = this;
     switch (keyOf('node', event)) {
       case 'neighbour':
         return this.#goTo(nearestNode(this.canvas.places, name, direction));
       case 'pan':
-        doors.panBy(...panOf(direction));
+        callbacks.panBy(...panOf(direction));
         return true;
       case 'ends':
         return this.#goTo([...lab.cards.keys()].at(event.key === 'Home' ? 0 : -1));
       case 'shell':
-        doors.openShell(name);
+        callbacks.openShell(name);
         return true;
       case 'select':
         lab.selectNode(name);
         return true;
       case 'zoom':
-        doors.zoomBy(event.key === '-' ? 0.8 : 1.25);
+        callbacks.zoomBy(event.key === '-' ? 0.8 : 1.25);
         return true;
       case 'fit':
-        doors.fit();
+        callbacks.fit();
         return true;
       case 'menu':
         return this.#openMenu(name, target);
