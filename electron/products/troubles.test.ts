@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { warningsOf } from '../../shared/model/warning-codes.ts';
 import { quorateRecipes } from '../../test/fakes/quorate-recipes.ts';
-import { troublesIn } from '../../test/reference/troubles-page.ts';
+import { troublesIn } from '../../test/reference/troubles-blocks.ts';
 import { outlineOf } from '../core/recipe-folders/format/bash-outline.ts';
 
 test.each(quorateRecipes.values().map((recipe) => [recipe.info.kind, recipe] as const))(

@@ -67,10 +67,10 @@ export function inspectBlocks(inspection: JsonType): string[] {
   if (bare.length > 0) throw new Error(`Users look these keys up, so their types need a comment:\n${bare.join('\n')}`);
   const linkOf = (keys: Keys) => linkTo(objects.get(keys)?.path ?? '', 'object');
   return [...objects].flatMap(([keys, { path, comment }]) => [
-      `## ${path === '' ? 'Top level' : code(path)}`,
-      path === '' ? '' : prose(comment),
-      keyTable(keys, linkOf),
-    ]);
+    `## ${path === '' ? 'Top level' : code(path)}`,
+    path === '' ? '' : prose(comment),
+    keyTable(keys, linkOf),
+  ]);
 }
 
 /** A section for each other output. An object that several of them have is described once. */
@@ -91,21 +91,21 @@ export function outputBlocks(outputs: JsonType, inspection: JsonType): string[] 
   });
   const linkOf = (keys: Keys) => links.get(keys) ?? '';
   return sections.flatMap(({ name, comment, type, objects }) => {
-      const top = (type.items ?? type).keys;
-      const shape =
-        top !== undefined && objects.has(top)
-          ? type.items
-            ? 'It prints a list.'
-            : ''
-          : `It prints ${type.items ? 'a' : 'this'} ${typeText(type, linkOf)}.`;
-      return [
-        `## ${code(name)}`,
-        `${prose(comment)} ${shape}`.trim(),
-        ...[...objects].flatMap(([keys, place]) => [
-          keys === top ? '' : `### ${code(place.path)}`,
-          prose(place.comment),
-          keyTable(keys, linkOf),
-        ]),
-      ];
-    });
+    const top = (type.items ?? type).keys;
+    const shape =
+      top !== undefined && objects.has(top)
+        ? type.items
+          ? 'It prints a list.'
+          : ''
+        : `It prints ${type.items ? 'a' : 'this'} ${typeText(type, linkOf)}.`;
+    return [
+      `## ${code(name)}`,
+      `${prose(comment)} ${shape}`.trim(),
+      ...[...objects].flatMap(([keys, place]) => [
+        keys === top ? '' : `### ${code(place.path)}`,
+        prose(place.comment),
+        keyTable(keys, linkOf),
+      ]),
+    ];
+  });
 }

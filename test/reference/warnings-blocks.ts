@@ -14,12 +14,12 @@ export function warningBlocks(recipes: readonly RecipeInfo[]): string[] {
     groups.set(heading, { ...groups.get(heading), [warning[0]]: warning[1] });
   }
   return [...groups].flatMap(([heading, warnings]) => [
-      `## ${heading}`,
-      table(
-        ['code', 'meaning'],
-        Object.entries(warnings)
-          .toSorted(([a], [b]) => a.localeCompare(b))
-          .map(([name, meaning]) => [code(name), prose(meaning)]),
-      ),
-    ]);
+    `## ${heading}`,
+    table(
+      ['code', 'meaning'],
+      Object.entries(warnings)
+        .toSorted(([a], [b]) => a.localeCompare(b))
+        .map(([name, meaning]) => [code(name), prose(meaning)]),
+    ),
+  ]);
 }

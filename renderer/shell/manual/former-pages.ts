@@ -5,8 +5,8 @@
  */
 export const formerPages: readonly (readonly [file: string, title: string, now: string])[] = [
   ['app.md', 'A tour of the screen', 'app.md#the-app'],
-  ['architecture.md', 'Architecture', 'what-runs.md#how-quorate-works'],
-  ['benchmarks.md', 'Benchmarks', 'tested-and-measured.md#benchmarks'],
+  ['architecture.md', 'Architecture', 'architecture.md#architecture'],
+  ['benchmarks.md', 'Benchmarks', 'reference/benchmarks.md#benchmarks'],
   ['capture.md', 'Packet capture', 'links-and-packets.md#capture-packets'],
   ['daily-work.md', 'Your own tools and tests', 'labs.md#connect-a-client'],
   ['data-safety.md', 'Actions and your data', 'headline.md#your-data'],

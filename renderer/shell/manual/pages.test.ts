@@ -4,7 +4,7 @@ import { buildPage } from './build-page.ts';
 import { formerPages } from './former-pages.ts';
 import { sectionActions } from './section-actions.ts';
 
-const texts = import.meta.glob<string>(['../../../README.md', '../../../docs/**/*.md'], {
+const texts = import.meta.glob<string>(['../../../README.md', '../../../docs/*.md', '../../../docs/reference/*.md'], {
   eager: true,
   query: '?raw',
   import: 'default',

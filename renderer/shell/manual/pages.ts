@@ -9,7 +9,12 @@ const root = '../../../';
 // A plugin in `vite.config.ts` converts the Markdown files. They are part of the bundle, so the manual needs no
 // network.
 const files = import.meta.glob<BuiltPage>(
-  ['../../../README.md', '../../../docs/**/*.md', '../../../resources/{images,recipes}/*/README.md'],
+  [
+    '../../../README.md',
+    '../../../docs/*.md',
+    '../../../docs/reference/*.md',
+    '../../../resources/{images,recipes}/*/README.md',
+  ],
   { eager: true, query: '?manual', import: 'default' },
 );
 const pagesByPath = new Map(Object.entries(files).map(([file, page]) => [file.slice(root.length), page]));

@@ -68,6 +68,9 @@ const schema = v.strictObject({
  */
 export type Status = v.InferOutput<typeof schema>;
 
+/** The names of all fields that a status line can have. */
+export const statusFieldNames: readonly string[] = Object.keys(schema.entries);
+
 /**
  * Parses the output of a status script: one JSON object, optionally preceded by other lines. Null and the empty string
  * count as missing values.
