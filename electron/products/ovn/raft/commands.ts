@@ -3,10 +3,10 @@ import type { OvnPlace } from '../info.ts';
 import { workloadPort } from '../workloads/demo-ports.ts';
 import { on } from '../../../core/recipes/commands.ts';
 
-/** One of OVN's two databases, with the names and ports that OVN uses (ovn-ctl(8)). */
+/** One of OVN's two databases in the Raft recipe, with the names and ports that OVN uses (ovn-ctl(8)). */
 export interface OvnDatabase {
   readonly id: 'nb' | 'sb';
-  /** Name inside OVSDB. */
+  /** The database's name in its OVSDB schema. */
   readonly name: 'OVN_Northbound' | 'OVN_Southbound';
   readonly raftPort: number;
 }
@@ -17,19 +17,23 @@ export const databases: readonly OvnDatabase[] = [
 ];
 
 /**
- * The services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also start
- * with the node.
+ * The runit services of a member besides Open vSwitch: its database servers and their clients. After `sv up`, they also
+ * start with the node.
  */
 export const services = { servers: ['ovn-nb', 'ovn-sb'], clients: ['ovn-northd', 'ovn-controller'] } as const;
 
-/** This file exists as soon as runit supervises a service. Before that, `sv` fails (runsv(8), `supervise/ok`). */
+/**
+ * Returns the path of a file that exists as soon as runit supervises a service. Before that, `sv` fails (runsv(8),
+ * `supervise/ok`).
+ */
 export const supervised = (service: string) => `/etc/service/${service}/supervise/ok`;
 
 export type Transport = 'tcp' | 'ssl';
 
+/** The parsed settings of the recipe `ovn-raft`. */
 export interface OvnSettings {
   readonly transport: Transport;
-  /** Milliseconds. */
+  /** The Raft election timer in milliseconds. */
   readonly electionTimer: number;
   readonly datapath: DatapathType;
   readonly demo: boolean;
@@ -39,16 +43,16 @@ export const databaseFile = (database: OvnDatabase) => `/var/lib/ovn/ovn${databa
 export const controlSocket = (database: OvnDatabase) => `/var/run/ovn/ovn${database.id}_db.ctl`;
 export const clientSocket = (database: OvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
 
-/** E.g. `tcp:172.28.31.12:6643`. */
+/** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
 export const raftAddress = (database: OvnDatabase, place: OvnPlace, transport: Transport) =>
   `${transport}:${place.address.mgmt}:${database.raftPort}`;
 
-/** Creates the database file of the first server. @param electionTimer in milliseconds */
-export function createCluster(database: OvnDatabase, place: OvnPlace, transport: Transport, electionTimer: number) {
+/** Builds the command that creates the database file of a cluster's first server. */
+export function createCluster(database: OvnDatabase, place: OvnPlace, transport: Transport, electionTimerMs: number) {
   return on(
     place.node,
     'ovsdb-tool',
-    `--election-timer=${electionTimer}`,
+    `--election-timer=${electionTimerMs}`,
     'create-cluster',
     databaseFile(database),
     `/usr/share/ovn/ovn-${database.id}.ovsschema`,
@@ -56,7 +60,10 @@ export function createCluster(database: OvnDatabase, place: OvnPlace, transport:
   );
 }
 
-/** Creates the database file of another server. When this server starts, it joins the cluster of `remote`. */
+/**
+ * Builds the command that creates the database file of a further server. When that server starts, it joins the cluster
+ * of `remote`.
+ */
 export function joinCluster(database: OvnDatabase, place: OvnPlace, remote: OvnPlace, transport: Transport) {
   return on(
     place.node,
@@ -69,13 +76,19 @@ export function joinCluster(database: OvnDatabase, place: OvnPlace, remote: OvnP
   );
 }
 
-/** The addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb` for ovn-northd and ovn-nbctl. */
+/**
+ * Returns the Open vSwitch settings with the addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb`
+ * for ovn-northd and ovn-nbctl.
+ */
 export function remoteSettings(places: readonly OvnPlace[], transport: Transport): readonly string[] {
-  const all = (port: number) => places.map((place) => `${transport}:${place.address.mgmt}:${port}`).join(',');
-  return [`external-ids:ovn-remote="${all(6642)}"`, `external-ids:ovn-nb="${all(6641)}"`];
+  const formatRemotes = (port: number) => places.map((place) => `${transport}:${place.address.mgmt}:${port}`).join(',');
+  return [`external-ids:ovn-remote="${formatRemotes(6642)}"`, `external-ids:ovn-nb="${formatRemotes(6641)}"`];
 }
 
-/** Makes a node a chassis. With the demo, it also gets its workload port in the same transaction. */
+/**
+ * Builds the command that configures a node as a chassis. With the setting `demo`, it also adds the node's workload
+ * port in the same transaction.
+ */
 export function chassisSettings(
   place: OvnPlace,
   places: readonly OvnPlace[],
@@ -83,7 +96,7 @@ export function chassisSettings(
 ) {
   return on(
     place.node,
-    ...words('ovs-vsctl --timeout=20 set'),
+    ...splitArgs('ovs-vsctl --timeout=20 set'),
     'open_vswitch',
     '.',
     `external-ids:system-id=${place.node}`,
@@ -91,9 +104,9 @@ export function chassisSettings(
     ...remoteSettings(places, transport),
     'external-ids:ovn-encap-type=geneve',
     `external-ids:ovn-encap-ip=${place.address.underlay}`,
-    ...words(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
+    ...splitArgs(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
     ...(demo ? workloadPort(place) : []),
   );
 }
 
-const words = (line: string) => line.split(' ');
+const splitArgs = (line: string) => line.split(' ');

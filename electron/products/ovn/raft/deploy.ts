@@ -28,7 +28,7 @@ import {
 import { hasServers, serversAmong } from './servers.ts';
 import { certificateSteps } from './tls.ts';
 
-/** The settings of a request, with their types. */
+/** Returns the settings of an `ovn-raft` lab as typed values. */
 export function readSettings(request: LabRequest): OvnSettings {
   const { transport, electionTimer, demo } = request.settings;
   return {
@@ -39,16 +39,19 @@ export function readSettings(request: LabRequest): OvnSettings {
   };
 }
 
-/** Creates the clusters, or finishes an incomplete lab: nodes whose servers respond are not changed. */
+/**
+ * Plans the deploy of a lab whose OVN databases are Raft clusters, or the completion of an interrupted one. Nodes whose
+ * servers respond are not changed.
+ */
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { transport, demo } = readSettings(request);
   const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
-  const ran = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
+  const startedNodes = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
   const servers = serversAmong(request, places);
   const clients = places.filter((place) => !servers.includes(place));
   const chains = servers.map((place) => [
-    ...formChain(request, place, servers, lab.view, ran.has(place.node)),
+    ...formChain(request, place, servers, lab.view, startedNodes.has(place.node)),
     ...(demo && place === places[0] ? demoCommands(place, places, lab.view === null) : []),
   ]);
   const withoutCertificate = places.filter(({ node }) => !hasCertificate(lab, node));
@@ -81,31 +84,31 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
 }
 
 /**
- * The commands that make one node a member: its two database servers, its chassis and its daemons. Existing servers are
- * not changed.
+ * Builds the commands that make one node a member: its two database servers, its chassis and its daemons. Existing
+ * servers are not changed.
  */
 export function formChain(
   request: LabRequest,
   place: OvnPlace,
   /** The nodes with database servers. */
   places: readonly OvnPlace[],
-  /** The current state; null if no node has ever run. */
+  /** The lab's current state, or null if no node has ever run. */
   view: LabView | null,
-  /** The node has run before, so it may have servers or files. */
-  ran: boolean,
+  /** Whether the node has run before, so that it may have servers or files. */
+  hasRunBefore: boolean,
 ): readonly NodeCommand[] {
   if (!hasServers(request, place.node)) return chassisChain(request, place, places);
   const { transport, electionTimer } = readSettings(request);
-  const missing = databases.filter((database) => !ran || !serves(view, database, place.node));
+  const missing = databases.filter((database) => !hasRunBefore || !hasDatabaseServer(view, database, place.node));
   const files = missing.flatMap((database) => {
-    const remote = serverToJoin(view, database, place, places);
+    const remote = chooseServerToJoin(view, database, place, places);
     return remote === null
-      ? [...refuseSecondCluster(view, database), createCluster(database, place, transport, electionTimer)]
+      ? [...buildExistingClusterChecks(view, database), createCluster(database, place, transport, electionTimer)]
       : joinCluster(database, place, remote, transport);
   });
   return [
     // An interrupted attempt can leave a file without a server.
-    ...(ran && missing.length > 0 ? [on(place.node, 'rm', '-f', ...missing.map(databaseFile))] : []),
+    ...(hasRunBefore && missing.length > 0 ? [on(place.node, 'rm', '-f', ...missing.map(databaseFile))] : []),
     ...files,
     // The node has just started, so its supervisor may not be ready.
     on(place.node, 'wait-for', ...services.servers.map(supervised)),
@@ -116,22 +119,22 @@ export function formChain(
 }
 
 /**
- * Fails if a stopped server belongs to a cluster. Only its file says so: one that has yet to join has no cluster ID
- * (ovsdb-tool(1)).
+ * Builds commands that fail if a stopped server already belongs to a cluster, so that no second cluster is created.
+ * Only its file shows that: a server that has yet to join has no cluster ID (ovsdb-tool(1)).
  */
-function refuseSecondCluster(view: LabView | null, database: OvnDatabase): readonly NodeCommand[] {
+function buildExistingClusterChecks(view: LabView | null, database: OvnDatabase): readonly NodeCommand[] {
   const replicas = view?.databases.find(({ id }) => id === database.id)?.replicas ?? [];
   const refusal = `This stopped server belongs to a cluster. Run sv up ovn-${database.id}, then finish the lab.`;
   const check = `if ovsdb-tool db-cid ${databaseFile(database)} >/dev/null; then echo "${refusal}" >&2; exit 1; fi`;
   return replicas.filter(({ kind }) => kind === 'stopped').map(({ node }) => on(node, 'sh', '-c', check));
 }
 
-/** Connects a node to the databases on these servers. */
+/** Builds the commands that connect a node, as a chassis, to the databases on these servers. */
 function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
   const settings = readSettings(request);
   return [
-    // On a busy machine Open vSwitch may still be starting. Without this, ovs-vsctl(8) fails at once, or tries again
-    // only after a second.
+    // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
+    // retries after a second.
     on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
     chassisSettings(place, servers, settings),
     on(place.node, 'sv', 'up', ...(hasServers(request, place.node) ? services.clients : ['ovn-controller'])),
@@ -141,10 +144,10 @@ function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly Ov
 }
 
 /**
- * The node whose server lets another one join: the leader, otherwise any member, otherwise the first node. Null for the
- * first node of a new cluster.
+ * Chooses the node through whose server another one joins: the leader, otherwise any member, otherwise the first node.
+ * Returns null for the first node of a new cluster.
  */
-function serverToJoin(
+function chooseServerToJoin(
   view: LabView | null,
   { id }: OvnDatabase,
   place: OvnPlace,
@@ -165,10 +168,10 @@ function serverToJoin(
  * Whether this node has a server of that database.
  * @throws LabError 'source/silent' if it does not respond, since creating a second server could destroy the first one
  */
-function serves(view: LabView | null, database: OvnDatabase, node: string): boolean {
-  const replica = replicaOf(view?.databases ?? [], database.id, node);
+function hasDatabaseServer(view: LabView | null, database: OvnDatabase, node: string): boolean {
+  const replica = findReplica(view?.databases ?? [], database.id, node);
   if (replica?.kind === 'none') return false;
-  // It has its file and only has to be started, e.g. if the deploy was killed just before `sv up`.
+  // A stopped server has its file and only has to be started, e.g. if the deploy was killed just before `sv up`.
   if (replica?.kind === 'stopped') return true;
   if (replica === undefined || !replica.answers) {
     throw new LabError('source/silent', `${node} does not respond, so it is unknown whether it is a member.`, {
@@ -178,21 +181,25 @@ function serves(view: LabView | null, database: OvnDatabase, node: string): bool
   return true;
 }
 
-function replicaOf(views: readonly DatabaseView[], id: string, node: string): Replica | undefined {
+function findReplica(views: readonly DatabaseView[], id: string, node: string): Replica | undefined {
   return views.find((database) => database.id === id)?.replicas.find((replica) => replica.node === node);
 }
 
-/** A node has its certificate if one of its servers responds or its chassis is registered, since these use TLS. */
+/**
+ * Whether a node has its certificate. It must have one if a server of it responds or its chassis is registered, since
+ * these use TLS.
+ */
 function hasCertificate(lab: OvnLab, node: string): boolean {
   if (!hasServers(lab.request, node)) return lab.view !== null && missingChassis(lab.view, [node]) === null;
   return (
-    lab.view !== null && databases.some(({ id }) => replicaOf(lab.view?.databases ?? [], id, node)?.answers === true)
+    lab.view !== null && databases.some(({ id }) => findReplica(lab.view?.databases ?? [], id, node)?.answers === true)
   );
 }
 
 /**
- * Creates the logical switch of the demo. In a new cluster the first node has a server that works, so the command can
- * use its local socket. On a busy machine it may not lead any more, and then passes the write on.
+ * Builds the commands that create the logical switch of the demo. In a new cluster the first node has a working server,
+ * so the command can use its local socket. On a busy machine that server may have lost its leadership, and then
+ * forwards the write.
  */
 function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
   const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
@@ -210,13 +217,13 @@ export function healthStep(request: LabRequest, places: readonly OvnPlace[]): St
   const { demo } = readSettings(request);
   const servers = serversAmong(request, places).map(({ node }) => node);
   const nodes = places.map(({ node }) => node);
-  const [only] = nodes;
+  const [firstNode] = nodes;
   return {
     kind: 'wait',
     id: 'health',
     title:
       nodes.length === 1
-        ? `Wait until the databases and the chassis of ${only} are ready`
+        ? `Wait until the databases and the chassis of ${firstNode} are ready`
         : 'Wait until every database and chassis is ready',
     timeout: Math.max(60_000, nodes.length * 6000),
     unmet: (view) =>

@@ -3,8 +3,11 @@ import type { Claim, Move, Trouble } from '../../../core/recipes/troubles/troubl
 import { cutLinks, delayLinks, exactTrouble } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { debian, moveLeadership } from '../troubles/layout.ts';
 
-/** What a bridge does depends on where the Southbound's leader and the active northd are. */
-const allOnLeader: readonly Move[] = [
+/**
+ * Fault steps that move the Southbound's leader and the active northd to the Northbound's leader. The effect of a
+ * partial partition depends on where they are.
+ */
+const colocateLeaders: readonly Move[] = [
   { on: 'all', run: moveLeadership(debian, 'sb', '$leaderAddress') },
   { on: 'followers', run: 'ovn-appctl -t ovn-northd pause' },
   { on: 'leader', run: 'until ovn-appctl -t ovn-northd status | grep active; do sleep 0.2; done' },
@@ -20,7 +23,10 @@ const oneTunnelDown: Claim = {
       .join() === 'down,up,up',
 };
 
-/** Partitions and slow links, and what a change of members does then. */
+/**
+ * Troubles of the Raft recipe with partitions and slow links. They check the headline, and the effect of a membership
+ * change in that state.
+ */
 export const linkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'raft-port-cut',
@@ -33,7 +39,7 @@ export const linkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'follower-bridges',
     title: 'Only one follower reaches both other servers',
-    stage: [...allOnLeader, cutLinks('leader', 'other')],
+    stage: [...colocateLeaders, cutLinks('leader', 'other')],
     headline: 'Can lose only',
     sequel: [{ kill: 'leader', survives: true }],
   }),
@@ -61,7 +67,7 @@ export const linkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'client-port-cut',
     title: "The leader's port for clients is cut",
-    stage: [...allOnLeader, cutLinks('leader', 'followers', { port: 6641 })],
+    stage: [...colocateLeaders, cutLinks('leader', 'followers', { port: 6641 })],
     headline: 'Clients cannot write to OVN NB',
     expect: 'no-writes',
     sequel: [{ writeOn: ['leader'], failOn: ['followers'] }],
@@ -82,7 +88,7 @@ export const linkTroubles: readonly Trouble[] = [
   exactTrouble({
     name: 'links-slow',
     title: 'All links have a delay of 350 ms',
-    // With 700 ms, ovn-nbctl fails to connect to other nodes, which the verdict does not show
+    // With 700 ms, ovn-nbctl fails to connect to other nodes, which the headline does not show
     // (docs/reference/limits.md).
     stage: [delayLinks(350)],
     headline: 'Can lose any 1 node',

@@ -87,23 +87,29 @@ const info: Omit<RecipeInfo, 'actions'> = {
   hasNetwork: true,
 };
 
-const clientsOf = (request: LabRequest): OvsdbClients => ({
+const describeClients = (request: LabRequest): OvsdbClients => ({
   tlsOf: (node) => (readSettings(request).transport === 'tcp' ? null : certificateOf(node)),
   listens: 'by option',
   usesOvnNb: true,
   renew: (node) => actionRemedy(renewCertificate.info.id, node),
 });
 
-/** A client of OVN has the addresses of all servers, and writes to the leader. */
+/**
+ * The test client of drills and experiments. Like any client of OVN, it knows the addresses of all servers, and writes
+ * to the leader.
+ */
 const canary: ClientSpec = {
   database: northbound.id,
   settingsNow: ({ electionTimer }) => (electionTimer === null ? {} : { electionTimer }),
-  client: (from) => northboundClient(from, clientsOf(from.request).tlsOf(from.node)),
+  client: (from) => northboundClient(from, describeClients(from.request).tlsOf(from.node)),
   workloads,
   killServer: (node) => ({ node, words: ['pkill', '-KILL', '-F', '/var/run/ovn/ovnnb_db.pid'] }),
 };
 
-/** Plain OVN with both databases as Raft clusters, set up by hand as in its documentation. */
+/**
+ * The recipe `ovn-raft`: plain OVN with both databases as Raft clusters, set up with the commands in OVN's
+ * documentation.
+ */
 export const ovnRaft = defineRecipe({
   info,
   image: 'ovn',
@@ -125,7 +131,7 @@ export const ovnRaft = defineRecipe({
     (lab) =>
       watchOvn(lab, {
         ...ovnSources,
-        clients: clientsOf(lab.request),
+        clients: describeClients(lab.request),
         hasWorkloads: true,
         isClient: (node) => !hasServers(lab.request, node),
       }),

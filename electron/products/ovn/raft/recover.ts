@@ -9,15 +9,18 @@ import { databaseFile, databases, services } from './commands.ts';
 import { readSettings } from './deploy.ts';
 import { forget, setRemotes } from './resize.ts';
 
-/** Each database becomes a new cluster with the survivor's log. */
+/**
+ * The action that recovers an `ovn-raft` lab from a lost quorum. Each database becomes a new single-server cluster with
+ * the contents of the surviving node's log. Then the clients are pointed at it, and the lost chassis are deleted.
+ */
 export const recover = recoverQuorum({
   byFiles: [],
   madeAgain: [],
   copies: () => fileCopies((id) => `/var/lib/ovn/ovn${id}_db.db`),
   steps: ({ node, view, found, request, subnets }, lost) => {
     const { transport, demo } = readSettings(request);
-    const place = (name: string) => placeOf(name, subnets as OvnSubnets);
-    const staying = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
+    const getAddresses = (name: string) => placeOf(name, subnets as OvnSubnets);
+    const survivors = found.nodes.filter((one) => one.state === 'running' && !lost.includes(one.node));
     return [
       commandsStep('stop', `Stop the servers of ${node}`, [stopServers(node, services.servers)], {
         undo: [on(node, 'sv', 'up', ...services.servers)],
@@ -32,8 +35,8 @@ export const recover = recoverQuorum({
       commandsStep(
         'clients',
         'Connect the daemons to the new clusters',
-        staying.map(({ node: name }) => [
-          setRemotes(place(name), [place(node)], transport),
+        survivors.map(({ node: name }) => [
+          setRemotes(getAddresses(name), [getAddresses(node)], transport),
           on(name, 'sv', 'kill', ...(name === node ? services.clients : ['ovn-controller'])),
         ]),
         { note: 'They remember the id of the old cluster. A killed ovn-controller leaves its flows in place.' },

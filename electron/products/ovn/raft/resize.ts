@@ -29,22 +29,22 @@ import { isPutOut } from '../../../core/recipes/removal.ts';
 import { chassisOptionsStep } from '../chassis-options.ts';
 import { majorityOf } from '../../../../shared/verdict/votes.ts';
 
-/** Lets a new node join both databases, and gives its address to all other nodes. */
+/** Plans the addition of a node to an `ovn-raft` lab: it joins both databases, and all other nodes get its address. */
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const { transport, demo } = readSettings(request);
   const view = viewOf(lab);
   const place = placeOf(node, subnets);
-  const others = runningPlaces(lab, subnets).filter((other) => other.node !== node);
-  const before = formedPlaces(lab, subnets).filter((other) => other.node !== node);
+  const others = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
+  const existingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const isServer = hasServers(request, node);
-  const all = isServer ? [...before, place] : before;
-  // Nodes only need the addresses of servers.
+  const allServers = isServer ? [...existingServers, place] : existingServers;
+  // The other nodes only need the new node's address if it has servers.
   const toUpdate = isServer ? others : [];
-  const peer = (others.find((other) => other.node === leaderOf(view, 'nb')) ?? firstOf(others)).node;
-  const ran = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
-  // An undo stops the new servers so that they cannot join late, unless the others could not commit the removal without
-  // them.
+  const peer = (others.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(others)).node;
+  const hasRunBefore = lab.found.nodes.some((found) => found.node === node && found.state !== 'created');
+  // A rollback stops the new servers so that they cannot join late, unless the others could not commit their removal
+  // without their votes.
   const needsItsVote = view.databases.map(quorumOf).some(({ voting, members }) => {
     const count = (nodes: readonly string[]) => nodes.filter((one) => one !== node).length;
     return count(voting) < majorityOf(count(members) + 1);
@@ -55,7 +55,10 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
-      [formChain(request, place, all, view, ran), ...toUpdate.map((other) => updateAddresses(other, all, transport))],
+      [
+        formChain(request, place, allServers, view, hasRunBefore),
+        ...toUpdate.map((other) => updateAddresses(other, allServers, transport)),
+      ],
       {
         timeout: 30_000,
         undo: [
@@ -63,7 +66,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
           ...(isServer ? databases : []).flatMap((database) =>
             kick(peer, database, [raftAddress(database, place, transport)]),
           ),
-          ...toUpdate.map((other) => setRemotes(other, before, transport)),
+          ...toUpdate.map((other) => setRemotes(other, existingServers, transport)),
           ...forget(peer, node, demo),
         ],
       },
@@ -85,8 +88,8 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
 }
 
 /**
- * A running node leaves with `cluster/leave`. If it does not run, or with `force`, another node removes it with
- * `cluster/kick`.
+ * Plans the removal of a node. A running node leaves with `cluster/leave`. If it does not run, or with `force`, another
+ * node removes it with `cluster/kick`.
  * @throws LabError 'input/invalid' if a database would lose its quorum
  */
 export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
@@ -101,11 +104,11 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
       fix: 'Remove another node.',
     });
   }
-  const places = runningPlaces(lab, subnets);
+  const places = listRunningNodes(lab, subnets);
   const others = places.filter((other) => other.node !== node);
-  const left = formedPlaces(lab, subnets).filter((other) => other.node !== node);
+  const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const graceful = !force && places.some((other) => other.node === node);
-  const peer = others.find((other) => other.node === leaderOf(view, 'nb'))?.node ?? firstOf(others).node;
+  const peer = others.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(others).node;
   const removeStep: Step = {
     kind: 'remove-nodes',
     id: `remove:${node}`,
@@ -114,7 +117,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
     nodes: [node],
   };
   if (!hasServers(request, node)) {
-    // Otherwise its ovn-controller would create the chassis again.
+    // ovn-controller is stopped first, because it would create the chassis again.
     const stop = places.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
     return [
       commandsStep(`forget:${node}`, `Delete the chassis of ${node}`, [[...stop, ...forget(peer, node, demo)]], {
@@ -131,8 +134,10 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
       [
-        ...others.filter((other) => other.node !== peer).map((other) => updateAddresses(other, left, transport)),
-        [...updateAddresses(placeOf(peer, subnets), left, transport), ...forget(peer, node, demo)],
+        ...others
+          .filter((other) => other.node !== peer)
+          .map((other) => updateAddresses(other, remainingServers, transport)),
+        [...updateAddresses(placeOf(peer, subnets), remainingServers, transport), ...forget(peer, node, demo)],
       ],
       { timeout: 30_000, busy: hasNoLeader },
     ),
@@ -142,12 +147,16 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
 }
 
 /**
- * The node leaves the databases. If it has replaced a server before, the old one may still be listed, and is kicked.
+ * A step in which a node leaves both databases. If it has replaced an earlier server, that one may still be listed, and
+ * is kicked.
  */
 function leaveStep(peer: string, node: string, view: LabView): Step {
-  const own = databases.filter((database) => {
-    const [all, old] = [listedOn(view, database, node, 'all'), listedOn(view, database, node, 'old')];
-    return all.length > old.length;
+  const joinedDatabases = databases.filter((database) => {
+    const [listedServers, replacedServers] = [
+      listServerIds(view, database, node, 'all'),
+      listServerIds(view, database, node, 'old'),
+    ];
+    return listedServers.length > replacedServers.length;
   });
   return commandsStep(
     `leave:${node}`,
@@ -155,9 +164,11 @@ function leaveStep(peer: string, node: string, view: LabView): Step {
     [
       [
         on(node, 'sv', 'down', ...services.clients),
-        ...databases.flatMap((database) => kick(peer, database, listedOn(view, database, node, 'old'))),
-        ...own.map((database) => on(node, 'ovs-appctl', '-t', controlSocket(database), 'cluster/leave', database.name)),
-        ...own.map((database) =>
+        ...databases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'old'))),
+        ...joinedDatabases.map((database) =>
+          on(node, 'ovs-appctl', '-t', controlSocket(database), 'cluster/leave', database.name),
+        ),
+        ...joinedDatabases.map((database) =>
           on(node, 'ovsdb-client', '--timeout=20', 'wait', clientSocket(database), database.name, 'removed'),
         ),
       ],
@@ -170,19 +181,20 @@ function kickStep(peer: string, node: string, view: LabView): Step {
   return commandsStep(
     `kick:${node}`,
     `Remove ${node} from both databases`,
-    [databases.flatMap((database) => kick(peer, database, listedOn(view, database, node, 'all')))],
+    [databases.flatMap((database) => kick(peer, database, listServerIds(view, database, node, 'all')))],
     { timeout: 30_000 },
   );
 }
 
-function listedOn(view: LabView, { id }: OvnDatabase, node: string, which: 'all' | 'old'): readonly string[] {
+function listServerIds(view: LabView, { id }: OvnDatabase, node: string, selection: 'all' | 'old'): readonly string[] {
   const database = view.databases.find((one) => one.id === id);
-  return database === undefined ? [] : serversOn(database, node, which);
+  return database === undefined ? [] : serversOn(database, node, selection);
 }
 
 /**
- * Works on any member: a follower passes the request on to the leader.
- * @param servers ids, or addresses if each belongs to only one server
+ * Builds the commands that kick servers from a database. They work on any member: a follower forwards the request to
+ * the leader.
+ * @param servers server ids, or addresses if each belongs to only one server
  */
 function kick(peer: string, database: OvnDatabase, servers: readonly string[]): readonly NodeCommand[] {
   return servers.map((server) =>
@@ -190,15 +202,19 @@ function kick(peer: string, database: OvnDatabase, servers: readonly string[]): 
   );
 }
 
-/** Sets the addresses of all servers on a node, and restarts its ovn-northd, which only reads them when it starts. */
-function updateAddresses(place: OvnPlace, all: readonly OvnPlace[], transport: Transport): readonly NodeCommand[] {
-  return [setRemotes(place, all, transport), on(place.node, 'sv', 'term', 'ovn-northd')];
+/**
+ * Builds the commands that set the addresses of all servers on a node, and restart its ovn-northd, which only reads
+ * them when it starts.
+ */
+function updateAddresses(place: OvnPlace, servers: readonly OvnPlace[], transport: Transport): readonly NodeCommand[] {
+  return [setRemotes(place, servers, transport), on(place.node, 'sv', 'term', 'ovn-northd')];
 }
 
-export function setRemotes(place: OvnPlace, all: readonly OvnPlace[], transport: Transport): NodeCommand {
-  return on(place.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(all, transport));
+export function setRemotes(place: OvnPlace, servers: readonly OvnPlace[], transport: Transport): NodeCommand {
+  return on(place.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(servers, transport));
 }
 
+/** Builds the commands that delete a node's chassis and, with `demo`, its workload port. They run on `peer`. */
 export function forget(peer: string, node: string, demo: boolean): readonly NodeCommand[] {
   return [
     on(peer, 'ovn-sbctl', '--timeout=20', '--if-exists', 'chassis-del', node),
@@ -222,23 +238,23 @@ function removedStep(others: readonly OvnPlace[], node: string): Step {
   };
 }
 
-function runningPlaces(lab: LabNow, subnets: OvnSubnets): readonly OvnPlace[] {
+function listRunningNodes(lab: LabNow, subnets: OvnSubnets): readonly OvnPlace[] {
   return lab.found.nodes.filter(({ state }) => state === 'running').map(({ node }) => placeOf(node, subnets));
 }
 
-/** Nodes that may have a server, including stopped ones: these return with the same address. */
-function formedPlaces(lab: OvnLab, subnets: OvnSubnets): readonly OvnPlace[] {
+/** Lists the nodes that may have a server, including stopped ones, which return with the same address. */
+function listServerNodes(lab: OvnLab, subnets: OvnSubnets): readonly OvnPlace[] {
   return lab.found.nodes
     .filter(({ node, state }) => state !== 'created' && hasServers(lab.request, node))
     .map(({ node }) => placeOf(node, subnets));
 }
 
-function leaderOf(view: LabView, id: string): string | null {
+function findLeader(view: LabView, id: string): string | null {
   const database = view.databases.find((one) => one.id === id);
   return database === undefined ? null : quorumOf(database).leader;
 }
 
-function firstOf(places: readonly OvnPlace[]): OvnPlace {
+function requireFirst(places: readonly OvnPlace[]): OvnPlace {
   const [first] = places;
   if (first === undefined) throw new LabError('node/not-running', 'No other node is running.');
   return first;

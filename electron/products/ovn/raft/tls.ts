@@ -4,20 +4,23 @@ import type { Tls } from '../client/test-client.ts';
 import type { NodeCommand, Step } from '../../../core/steps/step.ts';
 import { commandsStep, on } from '../../../core/recipes/commands.ts';
 
-/** The node with the certificate authority. */
+/** The node that holds the lab's certificate authority. */
 export const authority = 'node-1';
 
 const folder = '/etc/ovn';
-const log = '--log=/var/log/ovn/ovs-pki.log';
+const logOption = '--log=/var/log/ovn/ovs-pki.log';
 
-/** The certificate that a node's programs use. */
+/** Returns the paths of the TLS files that a node's programs use. */
 export const certificateOf = (node: string): Tls => ({
   certificate: `${folder}/${node}-cert.pem`,
   key: `${folder}/${node}-privkey.pem`,
   authority: `${folder}/cacert.pem`,
 });
 
-/** Repairs an expired or foreign certificate. */
+/**
+ * The action `renew-certificate`: replaces a node's certificate, e.g. one that has expired or was signed by another
+ * authority.
+ */
 export const renewCertificate = nodeAction({
   info: {
     id: 'renew-certificate',
@@ -38,13 +41,17 @@ export const renewCertificate = nodeAction({
     const { certificate, key } = certificateOf(node);
     return [
       ...certificateSteps([{ node }], false),
-      // A daemon only loads the pair if it finds a new key and, at that moment, a new certificate.
+      // Touch both files, because a daemon only loads the pair if it finds a new key and, at the same moment, a new
+      // certificate.
       commandsStep('load', `Let the daemons of ${node} load it`, [[on(node, 'touch', certificate, key)]]),
     ];
   },
 });
 
-/** Issues certificates for these nodes with `ovs-pki` on node-1, and copies them to the nodes. */
+/**
+ * Plans issuing certificates for these nodes with `ovs-pki` on node-1, and copying them to the nodes.
+ * @param withAuthority whether to create the certificate authority first
+ */
 export function certificateSteps(
   places: readonly { readonly node: string }[],
   withAuthority: boolean,
@@ -71,12 +78,15 @@ export function certificateSteps(
 
 function makeAuthority(): readonly NodeCommand[] {
   return [
-    on(authority, 'ovs-pki', `--dir=${folder}/pki`, log, '--force', 'init'),
+    on(authority, 'ovs-pki', `--dir=${folder}/pki`, logOption, '--force', 'init'),
     on(authority, 'cp', `${folder}/pki/switchca/cacert.pem`, `${folder}/cacert.pem`),
   ];
 }
 
-/** `ovs-pki` writes to its working directory. */
+/**
+ * Builds the command that issues a node's key and certificate. It runs in the target folder, because `ovs-pki` writes
+ * to its working directory.
+ */
 function issue(node: string): NodeCommand {
   return on(
     authority,
@@ -85,7 +95,7 @@ function issue(node: string): NodeCommand {
     folder,
     'ovs-pki',
     `--dir=${folder}/pki`,
-    log,
+    logOption,
     '--force',
     '-u',
     'req+sign',

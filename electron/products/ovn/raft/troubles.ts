@@ -5,7 +5,7 @@ import { debian, expiredBy, replaceCertificate, signal, type OvnLayout } from '.
 import { raftTroubles } from '../troubles/raft.ts';
 import { linkTroubles } from './link-troubles.ts';
 
-/** Where its nodes have OVN. */
+/** The paths of OVN in the nodes of the Raft recipe, and the commands that stop and start the Northbound server. */
 export const layout: OvnLayout = {
   ...debian,
   remote: 'ptcp:6641:0.0.0.0',
@@ -13,15 +13,18 @@ export const layout: OvnLayout = {
   start: 'sv -w 10 start ovn-nb',
 };
 
-const stops = {
+const stopCommands = {
   northd: 'sv -w 10 stop ovn-northd',
   controller: 'sv down ovn-controller',
   vswitchd: 'sv down ovs-vswitchd',
   switchDatabase: 'sv down ovs-db',
 };
 
-/** Only node-1 has the key of the authority. */
-const expired = (on: Who): Trouble => ({
+/**
+ * Declares a trouble in which a node's certificate has expired. The authority's key is fetched from node-1, which alone
+ * has it.
+ */
+const expiredCertificateTrouble = (on: Who): Trouble => ({
   name: `${on}-certificate-expired`,
   title: `The certificate of the ${on} has expired`,
   settings: { transport: 'ssl' },
@@ -36,18 +39,18 @@ const expired = (on: Who): Trouble => ({
   ...(on === 'leader' ? { expect: 'no-writes' } : {}),
 });
 
-const raftPorts = (on: Who, keys: string): Move => ({
+const pointClientsAtRaftPorts = (on: Who, keys: string): Move => ({
   on,
   run: `for key in ${keys}; do ovs-vsctl set open . external_ids:$key="$(ovs-vsctl get open . external_ids:$key | sed 's/:6641/:6643/g; s/:6642/:6644/g')"; done`,
 });
 
-const own: readonly Trouble[] = [
-  expired('leader'),
-  expired('follower'),
+const recipeSpecificTroubles: readonly Trouble[] = [
+  expiredCertificateTrouble('leader'),
+  expiredCertificateTrouble('follower'),
   {
     name: 'raft-ports',
     title: 'All clients were given the ports of Raft',
-    stage: [raftPorts('all', 'ovn-nb ovn-remote')],
+    stage: [pointClientsAtRaftPorts('all', 'ovn-nb ovn-remote')],
     says: { texts: ['ovn-nb', '6643'] },
     expect: 'no-writes',
     leavesNoTrace: true,
@@ -55,14 +58,14 @@ const own: readonly Trouble[] = [
   {
     name: 'wrong-address',
     title: 'One client was given the ports of Raft',
-    stage: [raftPorts('follower', 'ovn-nb')],
+    stage: [pointClientsAtRaftPorts('follower', 'ovn-nb')],
     says: { about: 'follower', texts: ['ovn-nb', '6643'] },
     leavesNoTrace: true,
   },
   {
     name: 'northd-wrong-address',
     title: 'One northd was started with the ports of Raft',
-    stage: [raftPorts('follower', 'ovn-nb'), { on: 'follower', run: 'sv term ovn-northd' }],
+    stage: [pointClientsAtRaftPorts('follower', 'ovn-nb'), { on: 'follower', run: 'sv term ovn-northd' }],
     says: { about: 'follower', code: 'northd/not-working', texts: ['reads ovn-nb only when it starts'] },
     leavesNoTrace: true,
   },
@@ -85,9 +88,17 @@ const own: readonly Trouble[] = [
   },
 ];
 
-/** For `quorate recipe test`. */
+/**
+ * The troubles (staged faults, each with the diagnosis that Quorate must give) of the Raft recipe, for
+ * `quorate recipe test`.
+ */
 export const troubles: RecipeTroubles = {
   client: chassisClient(layout.run, 30),
   settings: { electionTimer: 3000 },
-  troubles: [...raftTroubles(layout), ...daemonTroubles(layout.run, stops), ...own, ...linkTroubles],
+  troubles: [
+    ...raftTroubles(layout),
+    ...daemonTroubles(layout.run, stopCommands),
+    ...recipeSpecificTroubles,
+    ...linkTroubles,
+  ],
 };

@@ -10,8 +10,8 @@ import { hasNoLeader } from '../health.ts';
 import { clientSocket, databases, services } from './commands.ts';
 import { hasServers } from './servers.ts';
 
-const current = '25.03';
-const pin = 'ovn-match-northd-version';
+const currentVersion = '25.03';
+const pinKey = 'ovn-match-northd-version';
 
 const programs = { central: 'ovn-northd', chassis: 'ovn-controller' } as const;
 type Part = keyof typeof programs;
@@ -37,7 +37,7 @@ const parameters: readonly Parameter[] = [
   {
     key: 'pin',
     title: 'Pin the older controllers',
-    help: `With the part central: sets ${pin}, so that they keep their flows until they are upgraded.`,
+    help: `With the part central: sets ${pinKey}, so that they keep their flows until they are upgraded.`,
     type: 'boolean',
     default: true,
   },
@@ -55,30 +55,39 @@ const parameters: readonly Parameter[] = [
   },
 ];
 
-/** The nodes whose part is not known to be current. */
-function olderIn({ view, request }: ActionRequest, part: Part): readonly string[] {
+/** Lists the nodes on which this part of OVN is not known to have the current version. */
+function listOutdatedNodes({ view, request }: ActionRequest, part: Part): readonly string[] {
   const nodes = (view?.nodes ?? []).filter(({ name }) => part === 'chassis' || hasServers(request, name));
-  return nodes.filter(({ versions }) => !isRelease(versions?.[programs[part]], current)).map(({ name }) => name);
+  return nodes.filter(({ versions }) => !isRelease(versions?.[programs[part]], currentVersion)).map(({ name }) => name);
 }
 
 const hasOldSchema = (view: LabView | null) =>
   view?.warnings.some(({ code }) => code === 'database/old-schema') === true;
 
-/** What an upgrade with these settings does. */
-function workOf(asked: NodeActionRequest) {
-  const { node, settings, request } = asked;
-  const wanted = (['central', 'chassis'] as const).filter((part) => ['both', part].includes(String(settings['part'])));
-  const parts = wanted.filter((part) => olderIn(asked, part).includes(node));
-  const others = (part: Part) => olderIn(asked, part).filter((one) => one !== node || !parts.includes(part));
-  const [servers, controllers] = [others('central'), others('chassis')];
-  const isCentral = wanted.includes('central') && hasServers(request, node);
+/**
+ * Works out what an upgrade of one node with these settings does: the parts to install, the nodes whose servers and
+ * controllers remain older, and whether it converts the schemas and pins the controllers.
+ */
+function planUpgradeWork(actionRequest: NodeActionRequest) {
+  const { node, settings, request } = actionRequest;
+  const selectedParts = (['central', 'chassis'] as const).filter((part) =>
+    ['both', part].includes(String(settings['part'])),
+  );
+  const parts = selectedParts.filter((part) => listOutdatedNodes(actionRequest, part).includes(node));
+  const listStillOutdated = (part: Part) =>
+    listOutdatedNodes(actionRequest, part).filter((one) => one !== node || !parts.includes(part));
+  const [servers, controllers] = [listStillOutdated('central'), listStillOutdated('chassis')];
+  const isCentral = selectedParts.includes('central') && hasServers(request, node);
   const converts =
     isCentral && (settings['convert'] === 'now' || (settings['convert'] === 'last' && servers.length === 0));
   const pins = settings['part'] === 'central' && settings['pin'] === true;
   return { parts, servers, controllers, isCentral, converts, pins };
 }
 
-/** Debian's packages of one node ask for the same version of each other, which the parts of a real site need not. */
+/**
+ * Builds the command that installs the newer packages of these parts. A single part needs `--force-depends`: Debian's
+ * packages on one node require the same version of each other, which the parts of a real site need not have.
+ */
 const install = (node: string, parts: readonly Part[]): NodeCommand => {
   const files = ['openvswitch-common', 'ovn-common', ...parts.flatMap((part) => packages[part])];
   const options = parts.length === 1 ? ' --force-depends' : '';
@@ -90,10 +99,10 @@ const install = (node: string, parts: readonly Part[]): NodeCommand => {
   );
 };
 
-function steps(asked: NodeActionRequest): readonly Step[] {
-  refuseRestart(asked);
-  const { node, view } = asked;
-  const { parts, controllers, converts, pins } = workOf(asked);
+function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
+  refuseRestart(actionRequest);
+  const { node, view } = actionRequest;
+  const { parts, controllers, converts, pins } = planUpgradeWork(actionRequest);
   const running = controllers.filter((one) =>
     view?.nodes.some(({ name, state }) => name === one && state === 'running'),
   );
@@ -106,14 +115,16 @@ function steps(asked: NodeActionRequest): readonly Step[] {
       `Restart ovn-controller of ${node}`,
       [
         [
-          on(node, 'ovs-vsctl', 'remove', 'open_vswitch', '.', 'external_ids', pin),
+          on(node, 'ovs-vsctl', 'remove', 'open_vswitch', '.', 'external_ids', pinKey),
           on(node, 'sv', 'kill', 'ovn-controller'),
         ],
       ],
       { note: 'Its flows stay in place. ovs-vswitchd keeps the older version until the node restarts.' },
     ),
   };
-  const pinning = running.map((one) => [on(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pin}=true`)]);
+  const pinning = running.map((one) => [
+    on(one, 'ovs-vsctl', 'set', 'open_vswitch', '.', `external_ids:${pinKey}=true`),
+  ]);
   const conversion = databases.map((database) => [
     on(node, 'ovsdb-client', '--timeout=60', 'wait', clientSocket(database), database.name, 'connected'),
     on(
@@ -131,11 +142,13 @@ function steps(asked: NodeActionRequest): readonly Step[] {
     ...(parts.length === 0
       ? []
       : [
-          commandsStep('install', `Install OVN ${current} on ${node}`, [[install(node, parts)]], { timeout: 180_000 }),
+          commandsStep('install', `Install OVN ${currentVersion} on ${node}`, [[install(node, parts)]], {
+            timeout: 180_000,
+          }),
           ...parts.map((part) => restart[part]),
           upgradedStep(
-            asked,
-            current,
+            actionRequest,
+            currentVersion,
             parts.map((part) => programs[part]),
           ),
         ]),
@@ -156,38 +169,47 @@ function steps(asked: NodeActionRequest): readonly Step[] {
   ];
 }
 
-function caution(asked: NodeActionRequest): string | null {
-  const { servers, controllers, isCentral, converts, pins } = workOf(asked);
+function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
+  const { servers, controllers, isCentral, converts, pins } = planUpgradeWork(actionRequest);
   if (converts && servers.length > 0)
     return `The older servers on ${listed(servers)} cannot read the conversion, and crash at each start until they are upgraded.`;
   if (isCentral && !converts && servers.length === 0)
     return 'Without the conversion, the newer ovn-northd cannot commit, so no change takes effect.';
-  const left = controllers.filter((one) => !servers.includes(one));
-  if (!isCentral || pins || left.length === 0) return null;
-  return `OVN documents another order. The older ovn-controller on ${listed(left)} cannot parse some flows of the newer ovn-northd, so ${plural(left.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
+  const outdatedChassis = controllers.filter((one) => !servers.includes(one));
+  if (!isCentral || pins || outdatedChassis.length === 0) return null;
+  return `OVN documents another order. The older ovn-controller on ${listed(outdatedChassis)} cannot parse some flows of the newer ovn-northd, so ${plural(outdatedChassis.length, 'its', 'their')} workloads can lose traffic. Upgrade the chassis first, or use the part central, which pins them.`;
 }
 
 /**
- * 23.03 to 25.03 skips a long-term release, for which OVN only supports its fail-safe order: pin the controllers,
- * upgrade the central part, then the controllers (OVN 25.03, "OVN Upgrades").
+ * Describes the rolling upgrade of the Raft recipe. 23.03 to 25.03 skips a long-term release, for which OVN only
+ * supports its fail-safe order: pin the controllers, upgrade the central part, then the controllers (OVN 25.03, "OVN
+ * Upgrades").
  */
 export const versions: Versions = {
   product: 'OVN',
   previous: '23.03',
-  current,
+  current: currentVersion,
   other: { is: 'previous', image: 'ovn-previous' },
   help: "Installs Debian's newer packages, and restarts OVN's daemons. With the last server, it converts the schemas.",
   parameters,
-  older: (asked) => [...new Set([...olderIn(asked, 'central'), ...olderIn(asked, 'chassis')])],
-  isUnfinished: (asked) => hasOldSchema(asked.view) && workOf(asked).converts,
-  caution,
-  steps,
-  order: (asked, older) => {
-    const of = (part: Part) =>
-      older.filter((node) => olderIn(asked, part).includes(node)).map((node) => ({ node, settings: { part } }));
-    const server = asked.view?.nodes.find(({ name }) => hasServers(asked.request, name))?.name;
-    const needsSchemas = of('central').length === 0 && hasOldSchema(asked.view) && server !== undefined;
-    return [...(needsSchemas ? [{ node: server, settings: { part: 'central' } }] : of('central')), ...of('chassis')];
+  older: (actionRequest) => [
+    ...new Set([...listOutdatedNodes(actionRequest, 'central'), ...listOutdatedNodes(actionRequest, 'chassis')]),
+  ],
+  isUnfinished: (actionRequest) => hasOldSchema(actionRequest.view) && planUpgradeWork(actionRequest).converts,
+  caution: describeUpgradeRisk,
+  steps: planUpgradeSteps,
+  order: (actionRequest, older) => {
+    const listUpgrades = (part: Part) =>
+      older
+        .filter((node) => listOutdatedNodes(actionRequest, part).includes(node))
+        .map((node) => ({ node, settings: { part } }));
+    const server = actionRequest.view?.nodes.find(({ name }) => hasServers(actionRequest.request, name))?.name;
+    const needsSchemas =
+      listUpgrades('central').length === 0 && hasOldSchema(actionRequest.view) && server !== undefined;
+    return [
+      ...(needsSchemas ? [{ node: server, settings: { part: 'central' } }] : listUpgrades('central')),
+      ...listUpgrades('chassis'),
+    ];
   },
   install: (node) => [install(node, ['central', 'chassis'])],
 };

@@ -6,23 +6,34 @@ import { raftLog, readDatabase } from '../data/read-database.ts';
 import { isClustered, recordsOf, UnreadableFile } from '../data/records.ts';
 
 /**
- * Compares OVSDB copies by their files, which the engine also reads on a node that has ended.
- * @param fileOf by the id of a database
+ * Creates a comparer that finds the writes which a survivor lacks by reading OVSDB database files, for recovery from a
+ * lost quorum. The engine can read these files even on a stopped node.
+ * @param getFile returns the path of a database's file by the database's id
  */
-export const fileCopies = (fileOf: (id: string) => string): Copies => ({
+export const fileCopies = (getFile: (id: string) => string): Copies => ({
   lacks: async (operator, { database: { id, short }, source, keeper }) => {
-    const [theirs, own] = await Promise.all([source, keeper].map((node) => fileIfReadable(operator, node, fileOf(id))));
-    if (theirs === null) return null;
-    const missing = theirs === undefined || own == null ? null : missingIn(Buffer.from(own), Buffer.from(theirs));
+    const [sourceFile, survivorFile] = await Promise.all(
+      [source, keeper].map((node) => fileIfReadable(operator, node, getFile(id))),
+    );
+    if (sourceFile === null) return null;
+    const missing =
+      sourceFile === undefined || survivorFile == null
+        ? null
+        : missingIn(Buffer.from(survivorFile), Buffer.from(sourceFile));
     if (missing === null) return `The files of ${short} on ${source} and ${keeper} cannot be compared`;
     return missing === '' ? null : `${source} has ${missing} of ${short} that ${keeper} lacks`;
   },
 });
 
-/** What only the second file has, e.g. `3 transactions`. Empty if nothing; null if one is damaged. */
-export function missingIn(own: Buffer, theirs: Buffer): string | null {
+/**
+ * Describes what only the second database file has, e.g. `3 transactions`. Returns an empty string if there is nothing,
+ * and null if a file is damaged.
+ */
+export function missingIn(survivorFile: Buffer, sourceFile: Buffer): string | null {
   try {
-    const [missing, noun] = isClustered(theirs) ? [entries(own, theirs), 'transaction'] : [rows(own, theirs), 'row'];
+    const [missing, noun] = isClustered(sourceFile)
+      ? [countMissingEntries(survivorFile, sourceFile), 'transaction']
+      : [countMissingRows(survivorFile, sourceFile), 'row'];
     return missing === 0 ? '' : `${missing} ${plural(missing, noun, `${noun}s`)}`;
   } catch (error) {
     if (error instanceof UnreadableFile || v.isValiError(error)) return null;
@@ -31,11 +42,11 @@ export function missingIn(own: Buffer, theirs: Buffer): string | null {
 }
 
 /**
- * An entry with the same index and term is the same one. One that a later leader has overwritten was never
- * acknowledged.
+ * Counts the Raft log entries that only the second file has. Entries with the same index and term are identical. One
+ * that a later leader has overwritten was never acknowledged, and does not count.
  */
-function entries(own: Buffer, theirs: Buffer): number {
-  const [log, other] = [raftLog(own), raftLog(theirs)];
+function countMissingEntries(survivorFile: Buffer, sourceFile: Buffer): number {
+  const [log, other] = [raftLog(survivorFile), raftLog(sourceFile)];
   const start = log[0]?.index ?? 0;
   const last = log.at(-1)?.index ?? 0;
   const inSnapshot = Math.max(0, (other[0]?.index ?? 0) - last);
@@ -45,19 +56,23 @@ function entries(own: Buffer, theirs: Buffer): number {
   return inSnapshot + later.length;
 }
 
-/** A standalone file has no positions. A row that differs only counts if it was written later. */
-function rows(own: Buffer, theirs: Buffer): number {
-  const [kept, other] = [readDatabase(own), readDatabase(theirs)];
-  const isLater = lastWrite(theirs) > lastWrite(own);
+/**
+ * Counts the rows that only the second file has. A standalone file has no log positions, so a row that differs only
+ * counts if the second file was written later.
+ */
+function countMissingRows(survivorFile: Buffer, sourceFile: Buffer): number {
+  const [survivorContents, other] = [readDatabase(survivorFile), readDatabase(sourceFile)];
+  const isLater = getLastWriteTime(sourceFile) > getLastWriteTime(survivorFile);
   return other.tables.flatMap((table) =>
     [...other.rows(table)].filter(([uuid, row]) => {
-      const same = kept.rows(table).get(uuid);
-      const differs = ([column, value]: [string, unknown]) => JSON.stringify(same?.[column]) !== JSON.stringify(value);
-      return same === undefined || (isLater && Object.entries(row).some(differs));
+      const survivorRow = survivorContents.rows(table).get(uuid);
+      const differs = ([column, value]: [string, unknown]) =>
+        JSON.stringify(survivorRow?.[column]) !== JSON.stringify(value);
+      return survivorRow === undefined || (isLater && Object.entries(row).some(differs));
     }),
   ).length;
 }
 
 const dated = v.object({ _date: v.number() });
 
-const lastWrite = (file: Buffer): number => [...recordsOf(file)].findLast((one) => v.is(dated, one))?._date ?? 0;
+const getLastWriteTime = (file: Buffer): number => [...recordsOf(file)].findLast((one) => v.is(dated, one))?._date ?? 0;

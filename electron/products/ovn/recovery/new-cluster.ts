@@ -3,26 +3,29 @@ import { on } from '../../../core/recipes/commands.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
 /**
- * Makes the file of a stopped Raft server that of a new cluster with one server (ovsdb(7), "Manually Recovering a
- * Clustered Database"). Only the last command changes that file, so an interruption leaves the old cluster or the new
- * one.
- * @param id of the database, whose election timer is kept
+ * Builds the commands that convert the file of a stopped Raft server into that of a new single-server cluster
+ * (ovsdb(7), "Manually Recovering a Clustered Database"). Only the last command changes that file, so an interruption
+ * leaves either the old cluster or the new one.
+ * @param id the id of the database, whose election timer is preserved
  */
 export function newCluster(view: LabView | null, node: string, id: string, file: string): readonly NodeCommand[] {
-  const timer = view?.databases.find((one) => one.id === id)?.electionTimer ?? null;
-  const [standalone, next, address] = [`${file}.standalone`, `${file}.new`, `address:${id}`];
-  const options = timer === null ? [] : [`--election-timer=${timer}`];
+  const electionTimerMs = view?.databases.find((one) => one.id === id)?.electionTimer ?? null;
+  const [standalone, newFile, address] = [`${file}.standalone`, `${file}.new`, `address:${id}`];
+  const options = electionTimerMs === null ? [] : [`--election-timer=${electionTimerMs}`];
   return [
-    on(node, 'rm', '-f', standalone, next),
+    on(node, 'rm', '-f', standalone, newFile),
     { ...on(node, 'ovsdb-tool', 'db-local-address', file), capture: { name: address, secret: false } },
     on(node, 'ovsdb-tool', 'cluster-to-standalone', standalone, file),
-    on(node, 'ovsdb-tool', ...options, 'create-cluster', next, standalone, { captured: address }),
+    on(node, 'ovsdb-tool', ...options, 'create-cluster', newFile, standalone, { captured: address }),
     on(node, 'rm', standalone),
-    on(node, 'mv', next, file),
+    on(node, 'mv', newFile, file),
   ];
 }
 
-/** Stops runit services. Without a majority, a Raft server may not finish its `exit`, and is killed. */
+/**
+ * Builds the commands that stop runit services. They are also killed, because a Raft server without a majority may
+ * never finish its `exit`.
+ */
 export const stopServers = (node: string, services: readonly string[]): readonly NodeCommand[] => [
   on(node, 'sv', 'down', ...services),
   on(node, 'sv', 'kill', ...services),

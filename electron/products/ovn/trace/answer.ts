@@ -8,45 +8,64 @@ import { natSource, type Translation } from './simulate.ts';
 import type { Passage } from './trace-output.ts';
 
 /*
- * The way back. ovn-trace has no connection tracker: it takes our word that a packet belongs to a connection, and does
- * not undo NAT. What the tracker would know comes from the way there.
+ * The return path of a traced packet. ovn-trace has no connection tracker: it has to be told that a packet belongs to a
+ * connection, and does not undo NAT. So this module derives what the tracker would know from the forward path.
  */
 
-/** The way of a packet that was delivered. */
+/**
+ * The forward path of a packet that was delivered. A passage is the packet's way through one switch or router in
+ * ovn-trace's output.
+ */
 export interface WayThere {
   readonly probe: Probe;
   readonly passages: readonly Passage[];
   readonly hops: readonly Hop[];
 }
 
-/** The packet with which the receiver answers. Null if nobody answers to the sender alone. */
+/**
+ * Builds the packet with which the receiver replies. Returns null if there is no reply to the sender alone, e.g. for a
+ * broadcast.
+ */
 export function answerTo(network: LogicalNetwork, { probe, passages, hops }: WayThere): Probe | null {
   const ports = portsByName(network);
   const last = hops.at(-1);
-  // A router's own answer begins where it enters the switch before it.
+  // A router's own reply starts where it enters the switch before that router.
   const from = ports.get(hops.findLast(({ kind }) => kind === 'switch')?.outPort ?? '');
   const router = last?.kind === 'router' ? ports.get(last.inPort ?? '') : undefined;
   if (from?.kind !== 'switch' || from.port === probe.from.port) return null;
   if (groupMac(probe.from.owner, probe.destination) !== null || (from.port.peer !== null && router === undefined))
     return null;
-  const arrived = passages.reduce<Packet>((packet, passage) => after(packet, passage, from), probe);
-  const back = ports.get(ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '')?.port.peer ?? '');
-  return answerFrom(network, from, { probe, arrived }, router === undefined ? null : (back?.port.mac ?? null));
+  const arrived = passages.reduce<Packet>((packet, passage) => applyTranslations(packet, passage, from), probe);
+  const returnPort = ports.get(
+    ports.get(hops.findLast(({ kind }) => kind === 'switch')?.inPort ?? '')?.port.peer ?? '',
+  );
+  return buildReplyFrom(
+    network,
+    from,
+    { probe, arrived },
+    router === undefined ? null : (returnPort?.port.mac ?? null),
+  );
 }
 
-/** The answer of a workload if nothing translates the packet. Null if the packet is for no workload. */
+/**
+ * Builds the reply that a workload would send if nothing translates the packet. Returns null if the packet is not for a
+ * workload.
+ */
 export const likelyAnswer = (network: LogicalNetwork, probe: Probe): Probe | null =>
-  probe.to?.kind === 'switch' ? answerFrom(network, probe.to, { probe, arrived: probe }, null) : null;
+  probe.to?.kind === 'switch' ? buildReplyFrom(network, probe.to, { probe, arrived: probe }, null) : null;
 
-/** @param nextMac where a router sends its own answer */
-function answerFrom(
+/**
+ * Builds the reply from a port to a packet as it arrived there.
+ * @param nextMac the MAC address to which a router sends its own reply; null for a workload
+ */
+function buildReplyFrom(
   network: LogicalNetwork,
   from: Probe['from'],
   { probe, arrived }: { readonly probe: Probe; readonly arrived: Packet },
   nextMac: string | null,
 ): Probe {
   const ports = portsByName(network);
-  const answer = {
+  const reply = {
     protocol: probe.protocol,
     sourceMac:
       ports.get(from.port.peer ?? '')?.port.mac ?? from.port.mac ?? ('mac' in probe.next ? probe.next.mac : ''),
@@ -56,43 +75,47 @@ function answerFrom(
     port: probe.protocol === 'icmp' ? null : arrived.sourcePort,
     isAnswer: true,
   } as const;
-  const isNeighbour = from.owner === probe.from.owner && answer.destination === probe.source;
+  const isNeighbour = from.owner === probe.from.owner && reply.destination === probe.source;
   const mac = isNeighbour ? probe.sourceMac : nextMac;
-  const next = mac === null ? nextHop(network, ports, from, answer) : { mac };
-  return { ...answer, from, to: { kind: 'switch', ...probe.from }, next };
+  const next = mac === null ? nextHop(network, ports, from, reply) : { mac };
+  return { ...reply, from, to: { kind: 'switch', ...probe.from }, next };
 }
 
-/** A packet as it leaves a switch or router. @param receiver shows which backend ovn-trace has picked */
-function after(packet: Packet, { flows }: Passage, receiver: OwnedPort): Packet {
-  const all = (action: RegExp) => flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []);
+/**
+ * Returns a packet as it leaves a switch or router, after NAT and load balancing.
+ * @param receiver shows which backend ovn-trace has picked
+ */
+function applyTranslations(packet: Packet, { flows }: Passage, receiver: OwnedPort): Packet {
+  const captureAll = (action: RegExp) => flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []);
   const backends =
-    all(/^ct_lb\w*\(backends=([^;)]+)/m)
+    captureAll(/^ct_lb\w*\(backends=([^;)]+)/m)
       .at(-1)
       ?.split(',')
       .map(endpointOf) ?? [];
   const ips = receiver.kind === 'switch' ? receiver.port.ips : [];
   const backend = backends.find(({ address }) => ips.some((ip) => contains(ip, address))) ?? backends[0];
-  const dnat = all(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
+  const dnat = captureAll(/^(?:ct_dnat\w*\(|ip[46]\.dst = )([\da-f.:]+)[,);]/m).at(-1);
   return {
     ...packet,
-    source: natSource(flows) ?? all(/^ip[46]\.src = ([\da-f.:]+);/m).at(-1) ?? packet.source,
+    source: natSource(flows) ?? captureAll(/^ip[46]\.src = ([\da-f.:]+);/m).at(-1) ?? packet.source,
     destination: backend?.address ?? dnat ?? packet.destination,
     port: backend?.port ?? packet.port,
   };
 }
 
 /**
- * For `simulate`: each router that has changed the source on the way there gives the answer its first destination back.
+ * Creates the translation with which `simulatePacket` undoes source NAT for the reply: each router that has changed the
+ * source on the forward path restores that address as the reply's destination.
  */
-export function undoingNat(network: LogicalNetwork, there: WayThere) {
+export function undoingNat(network: LogicalNetwork, forwardPath: WayThere) {
   const ports = portsByName(network);
-  const open: { readonly router: string; readonly inner: string; readonly outer: string }[] = [];
-  for (const { inPort, flows } of there.passages) {
-    const [outer, inner] = [natSource(flows), open.at(-1)?.outer ?? there.probe.source];
-    if (outer !== undefined) open.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
+  const pendingNats: { readonly router: string; readonly inner: string; readonly outer: string }[] = [];
+  for (const { inPort, flows } of forwardPath.passages) {
+    const [outer, inner] = [natSource(flows), pendingNats.at(-1)?.outer ?? forwardPath.probe.source];
+    if (outer !== undefined) pendingNats.push({ router: ports.get(inPort)?.owner.id ?? '', inner, outer });
   }
   return (packet: Packet, passages: readonly Passage[]): Translation | null => {
-    const nat = open.pop();
+    const nat = pendingNats.pop();
     const at = passages.findIndex(({ inPort }) => ports.get(inPort)?.owner.id === nat?.router);
     const mac = ports.get(passages[at]?.inPort ?? '')?.port.mac;
     if (nat === undefined || mac === undefined || mac === null) return null;
@@ -106,42 +129,45 @@ export function undoingNat(network: LogicalNetwork, there: WayThere) {
   };
 }
 
-/** Why the flows alone do not decide about the answer in a switch or router. Null if they do. */
-export function doubtsOf(network: LogicalNetwork, there: WayThere, back: readonly Passage[]) {
+/**
+ * Returns a function that explains why the flows alone do not decide the fate of the reply in a passage, or returns
+ * null if they do.
+ */
+export function doubtsOf(network: LogicalNetwork, forwardPath: WayThere, replyPassages: readonly Passage[]) {
   const ports = portsByName(network);
-  const matched = new Set(there.hops.flatMap((hop) => hop.matched));
+  const matched = new Set(forwardPath.hops.flatMap((hop) => hop.matched));
   const untracked = network.acls.filter(({ id, action }) => action === 'allow-stateless' && matched.has(id));
-  const translating = translators(ports, there.passages);
+  const translating = listTranslators(ports, forwardPath.passages);
   return (passage: Passage): string | null => {
-    const at = ports.get(passage.inPort);
-    if (at?.kind !== 'switch') return null;
+    const ingress = ports.get(passage.inPort);
+    if (ingress?.kind !== 'switch') return null;
     const isTracked = passage.flows.some(({ match }) => / ct\.rpl|^ct\.rpl/.test(match));
-    if (isTracked && untracked.some(({ id }) => at.owner.acls.includes(id)))
+    if (isTracked && untracked.some(({ id }) => ingress.owner.acls.includes(id)))
       return 'An ACL has let the packet pass without connection tracking, so its answer may count as new or invalid here';
-    const before = back.slice(0, back.indexOf(passage)).map(({ inPort }) => ports.get(inPort)?.owner);
+    const before = replyPassages.slice(0, replyPassages.indexOf(passage)).map(({ inPort }) => ports.get(inPort)?.owner);
     const router = translating.find((one) => one.kind === 'router' && before.includes(one.owner));
-    return router !== undefined && !isTracked && at.owner.acls.length > 0
+    return router !== undefined && !isTracked && ingress.owner.acls.length > 0
       ? `Its ACLs see the source that ${titleOf(router.owner)} gives back to the answer, which ovn-trace does not know`
       : null;
   };
 }
 
-/** The switches and routers that have changed the destination with the help of the connection tracker. */
-const translators = (ports: Ports, passages: readonly Passage[]): readonly OwnedPort[] =>
+/** Lists the switches and routers that have changed the destination with the help of the connection tracker. */
+const listTranslators = (ports: Ports, passages: readonly Passage[]): readonly OwnedPort[] =>
   passages
     .filter(({ flows }) => flows.some(({ actions }) => /^ct_(dnat\w*\([\da-f]|lb\w*\(backends)/m.test(actions)))
     .flatMap(({ inPort }) => ports.get(inPort) ?? []);
 
 /**
- * The hops of an answer, which only counts if it passes all that have translated the packet: its sender expects it from
- * the address it asked.
+ * Marks a reply as dropped unless it passes every switch and router that has translated the packet's destination,
+ * because the sender expects the reply from the address that it sent to.
  */
-export function checkedForNat(network: LogicalNetwork, there: WayThere, hops: readonly Hop[]): readonly Hop[] {
-  const missed = translators(portsByName(network), there.passages).find(
+export function checkedForNat(network: LogicalNetwork, forwardPath: WayThere, hops: readonly Hop[]): readonly Hop[] {
+  const missed = listTranslators(portsByName(network), forwardPath.passages).find(
     ({ owner }) => !hops.some(({ id }) => id === owner.id),
   );
   const last = hops.at(-1);
   if (missed === undefined || last?.state !== 'passed') return hops;
-  const text = `The answer has not passed ${titleOf(missed.owner)}, so it does not come from ${there.probe.destination}`;
+  const text = `The answer has not passed ${titleOf(missed.owner)}, so it does not come from ${forwardPath.probe.destination}`;
   return hops.with(-1, { ...last, state: 'dropped', text });
 }

@@ -8,19 +8,19 @@ import { groupMac, type Probe } from './probe.ts';
 import type { OvnTrace } from './simulate.ts';
 import { readTrace } from './trace-output.ts';
 
-/** Most ACLs are only for IP, which saves a run of ovn-trace. */
+/** Whether an ACL could drop ARP. Most ACLs only match IP, and ruling them out saves a run of ovn-trace. */
 const mayDropArp = (acl: Acl) =>
   isDropping(acl) && (/\barp|!(?!=)|\|\|/.test(acl.match) || !/\b(ip[46]?|tcp|udp|sctp|icmp[46]?)\b/.test(acl.match));
 
 /**
- * Why a workload may never send its packet: an ACL keeps it from asking for the next hop. OVN always allows that for
- * IPv6.
+ * Explains why a workload may never send its packet: an ACL drops its ARP request for the next hop. Returns null if
+ * none does. OVN always allows neighbour discovery for IPv6.
  */
 export async function blockedArp(network: LogicalNetwork, probe: Probe, ovnTrace: OvnTrace): Promise<string | null> {
   const { from, next, source, sourceMac, destination } = probe;
   const suspects = network.acls.filter((acl) => mayDropArp(acl) && from.owner.acls.includes(acl.id));
-  const asks = from.port.peer === null && !isIpv6(source) && groupMac(from.owner, destination) === null;
-  if (suspects.length === 0 || !asks || 'missing' in next) return null;
+  const needsArp = from.port.peer === null && !isIpv6(source) && groupMac(from.owner, destination) === null;
+  if (suspects.length === 0 || !needsArp || 'missing' in next) return null;
   const router = routersOn(portsByName(network), from.owner).find(({ port }) => port.mac === next.mac);
   const target = (router && ipsOf(router).find((ip) => !isIpv6(ip))) ?? destination;
   const request = [

@@ -2,25 +2,30 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Simulated } from './simulate.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
-const choiceOf = ({ actions }: MatchedFlow) => /^ct_lb\w*\(backends=([^;)]+,[^;)]+)/m.exec(actions)?.[1];
-const choosing = (passage: Passage | undefined) => passage?.flows.find(choiceOf);
+const parseBackendList = ({ actions }: MatchedFlow) => /^ct_lb\w*\(backends=([^;)]+,[^;)]+)/m.exec(actions)?.[1];
+const findBalancingFlow = (passage: Passage | undefined) => passage?.flows.find(parseBackendList);
 
-/** The backends of the first load balancer on the way that has several. */
+/** Lists the backends of the first load balancer on a traced path that has several. */
 export const backendsOf = ({ passages }: Simulated): readonly string[] =>
-  passages.flatMap(({ flows }) => flows.flatMap((flow) => choiceOf(flow) ?? []))[0]?.split(',') ?? [];
+  passages.flatMap(({ flows }) => flows.flatMap((flow) => parseBackendList(flow) ?? []))[0]?.split(',') ?? [];
 
 /**
- * A run with `--lb-dst`, if it is true to the one without. In a switch, ovn-trace sets that destination before the
- * first ACLs, although these see the virtual address. It then passes the load balancer by, whose flow is put back here.
+ * Validates a run of ovn-trace with `--lb-dst` against the run without it. Returns it, corrected, or null if it
+ * misrepresents the path. In a switch, ovn-trace sets the forced destination before the first ACLs, although these
+ * really see the virtual address, so the same ACLs must match in both runs. It then bypasses the load balancer, whose
+ * flow is restored here.
  */
-export function faithful(free: Simulated, forced: Simulated): Simulated | null {
-  const at = free.passages.findIndex(choosing);
-  const [flow, own] = [choosing(free.passages[at]), forced.passages[at]];
+export function faithful(unforced: Simulated, forced: Simulated): Simulated | null {
+  const index = unforced.passages.findIndex(findBalancingFlow);
+  const [flow, forcedPassage] = [findBalancingFlow(unforced.passages[index]), forced.passages[index]];
   const acls = (passage: Passage | undefined) =>
     passage?.flows.filter(({ stage }) => /^ls_in_acl(_eval)?$/.test(stage));
-  if (flow === undefined || own === undefined) return null;
-  // Quorate's own step through a gateway router always takes the first backend.
-  if (choosing(own) !== undefined) return flow.priority === 0 ? null : forced;
-  if (at !== 0 || !isDeepStrictEqual(acls(own), acls(free.passages[at]))) return null;
-  return { ...forced, passages: forced.passages.with(at, { ...own, flows: [flow, ...own.flows] }) };
+  if (flow === undefined || forcedPassage === undefined) return null;
+  // Quorate's own emulation of a gateway router, marked by priority 0, always takes the first backend.
+  if (findBalancingFlow(forcedPassage) !== undefined) return flow.priority === 0 ? null : forced;
+  if (index !== 0 || !isDeepStrictEqual(acls(forcedPassage), acls(unforced.passages[index]))) return null;
+  return {
+    ...forced,
+    passages: forced.passages.with(index, { ...forcedPassage, flows: [flow, ...forcedPassage.flows] }),
+  };
 }

@@ -6,16 +6,19 @@ import { ipsOf, type Ports } from './ends.ts';
 import { aclTitle, asksForMac, hasMatchOf } from './explain-passage.ts';
 import type { Passage, Unparsed } from './trace-output.ts';
 
-/** The name of the router behind a port, if it is disabled. ovn-northd leaves such a router out of the Southbound. */
+/**
+ * Returns the name of the router behind a port if that router is disabled, otherwise null. ovn-northd leaves such a
+ * router out of the Southbound.
+ */
 export function disabledRouterBehind(ports: Ports, name: string): string | null {
   const peer = ports.get(ports.get(name)?.port.peer ?? '');
   return peer?.kind === 'router' && !peer.owner.enabled ? titleOf(peer.owner) : null;
 }
 
 /**
- * The name of the disabled port or router because of which the last passage has ended. The flows do not say it: most of
- * them are just missing.
- * @param sent the destinations of the packet as it was sent
+ * Finds the name of the disabled port or router that stopped a traced packet in its last passage (its way through one
+ * switch or router). The flows do not show this, because most of them are simply missing.
+ * @param sent the destination addresses of the packet as it was sent
  */
 export function disabledCause(
   ports: Ports,
@@ -23,67 +26,69 @@ export function disabledCause(
   sent: { readonly mac: string; readonly ip: string },
 ): string | null {
   const last = passages.at(-1);
-  const at = ports.get(last?.inPort ?? '');
-  if (last === undefined || at === undefined) return null;
-  const disabled = (...names: readonly string[]) =>
+  const ingress = ports.get(last?.inPort ?? '');
+  if (last === undefined || ingress === undefined) return null;
+  const findDisabledPort = (...names: readonly string[]) =>
     names.flatMap((name) => ports.get(name) ?? []).find(isDisabled)?.port.name ?? null;
   const stage = last.flows.at(-1)?.stage ?? '';
-  if (/^lr_in_admission$|^ls_in_\w*port_sec/.test(stage)) return disabled(last.inPort);
-  if (/^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage)) return disabled(...last.egress);
+  if (/^lr_in_admission$|^ls_in_\w*port_sec/.test(stage)) return findDisabledPort(last.inPort);
+  if (/^lr_out_delivery$|^ls_out_\w*port_sec/.test(stage)) return findDisabledPort(...last.egress);
   if (asksForMac(last)) {
-    const next = nextHopOf(ports, last, sent.ip);
-    return next === undefined ? null : (disabled(next) ?? disabledRouterBehind(ports, next));
+    const next = findNextHopPort(ports, last, sent.ip);
+    return next === undefined ? null : (findDisabledPort(next) ?? disabledRouterBehind(ports, next));
   }
-  if (at.kind !== 'switch' || !/_l2_(lkup|unknown)$/.test(stage)) return null;
+  if (ingress.kind !== 'switch' || !/_l2_(lkup|unknown)$/.test(stage)) return null;
   const routed = passages.findLast(({ inPort }) => ports.get(inPort)?.kind === 'router');
   const mac = routed && lastValue(routed, /^eth\.dst = ([\da-f:]+);$/im);
-  const wanted = (routed === undefined ? sent.mac : mac)?.toLowerCase();
-  if (wanted === undefined) return null;
-  const next = at.owner.ports.find((port) =>
-    [port.mac, ports.get(port.peer ?? '')?.port.mac].some((one) => one?.toLowerCase() === wanted),
+  const destinationMac = (routed === undefined ? sent.mac : mac)?.toLowerCase();
+  if (destinationMac === undefined) return null;
+  const next = ingress.owner.ports.find((port) =>
+    [port.mac, ports.get(port.peer ?? '')?.port.mac].some((one) => one?.toLowerCase() === destinationMac),
   );
-  return next === undefined ? null : (disabled(next.name) ?? disabledRouterBehind(ports, next.name));
+  return next === undefined ? null : (findDisabledPort(next.name) ?? disabledRouterBehind(ports, next.name));
 }
 
 const lastValue = ({ flows }: Passage, action: RegExp) =>
   flows.flatMap(({ actions }) => action.exec(actions)?.[1] ?? []).at(-1);
 
-/** The port to which a router has routed a packet, and the address of the next hop there. */
+/** Returns the port to which a router has routed a packet, and the address of the next hop there. */
 export function routedTo(passage: Passage, destination: string): { readonly out?: string; readonly address: string } {
   const out = lastValue(passage, /^outport = "(?:cr-)?(.*)";$/m);
   const register = lastValue(passage, /^(?:xx)?reg0 = (ip[46]\.dst|[\da-f.:]+);$/m) ?? '';
   return { ...(out !== undefined && { out }), address: register.startsWith('ip') ? destination : register };
 }
 
-/** The name of the port that has the next hop of a router, or that leads to the router which has it. */
-function nextHopOf(ports: Ports, passage: Passage, destination: string): string | undefined {
+/** Finds the name of the port that has the next hop of a router, or that leads to the router which has it. */
+function findNextHopPort(ports: Ports, passage: Passage, destination: string): string | undefined {
   const { out, address } = routedTo(passage, destination);
-  const hasIt = (name: string | null) => {
+  const hasNextHop = (name: string | null) => {
     const one = ports.get(name ?? '');
     return one !== undefined && ipsOf(one).some((ip) => contains(ip, address));
   };
-  if (out === undefined || hasIt(ports.get(out)?.port.peer ?? null)) return out;
+  if (out === undefined || hasNextHop(ports.get(out)?.port.peer ?? null)) return out;
   const link = [...ports.values()].find(({ kind, port }) => kind === 'switch' && port.peer === out);
-  return link?.owner.ports.find(({ name, peer }) => hasIt(name) || hasIt(peer))?.name;
+  return link?.owner.ports.find(({ name, peer }) => hasNextHop(name) || hasNextHop(peer))?.name;
 }
 
-/** The ACLs of a switch, or the policies of a router, that ovn-trace has left out. */
+/** Lists the ACLs of a switch, or the policies of a router, that ovn-trace could not parse and has ignored. */
 export function unparsedAt(
   network: LogicalNetwork,
-  at: OwnedPort,
+  ingress: OwnedPort,
   unparsed: readonly Unparsed[],
 ): readonly UnparsedRule[] {
   if (unparsed.length === 0) return [];
   const rules =
-    at.kind === 'router'
-      ? at.owner.policies.map(({ id, priority, match }) => ({ id, match, title: `policy ${priority} (${match})` }))
-      : network.acls.filter(({ id }) => at.owner.acls.includes(id)).map((acl) => ({ ...acl, title: aclTitle(acl) }));
+    ingress.kind === 'router'
+      ? ingress.owner.policies.map(({ id, priority, match }) => ({ id, match, title: `policy ${priority} (${match})` }))
+      : network.acls
+          .filter(({ id }) => ingress.owner.acls.includes(id))
+          .map((acl) => ({ ...acl, title: aclTitle(acl) }));
   return rules.flatMap((rule) => {
     const error = unparsed.find(({ match }) => hasMatchOf(match, rule))?.error;
     if (error === undefined) return [];
     return {
       id: rule.id,
-      text: `ovn-trace cannot parse ${rule.title} of ${titleOf(at.owner)}, and ignores it: ${error}`,
+      text: `ovn-trace cannot parse ${rule.title} of ${titleOf(ingress.owner)}, and ignores it: ${error}`,
     };
   });
 }

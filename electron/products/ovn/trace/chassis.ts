@@ -4,49 +4,61 @@ import type { ChassisPlace, LogicalNetwork, RouterPort } from '../../../../share
 import type { Draft } from './draft.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
-/** The gateway chassis on which a router handles the packet, and why it cannot. */
+/**
+ * Finds the node of the gateway chassis on which a router handles a traced packet. `fault` says why that chassis cannot
+ * handle it. Both are null for a switch or a distributed router.
+ */
 export function placeOf(
-  at: OwnedPort,
+  ingress: OwnedPort,
   passage: Passage,
 ): { readonly node: string | null; readonly fault: string | null } {
-  if (at.kind === 'switch') return { node: null, fault: null };
-  const gateway = at.owner.ports.find(({ name }) => name === (passage.gateway ?? enteredGateway(passage)));
-  const place = at.owner.pinnedTo ?? (gateway === undefined ? null : carrierOf(gateway));
+  if (ingress.kind === 'switch') return { node: null, fault: null };
+  const gateway = ingress.owner.ports.find(({ name }) => name === (passage.gateway ?? findIngressGateway(passage)));
+  const place = ingress.owner.pinnedTo ?? (gateway === undefined ? null : findActiveChassis(gateway));
   if (place === null)
     return { node: null, fault: gateway === undefined ? null : `No chassis has claimed the gateway ${gateway.name}` };
   const why = `Its gateway chassis ${place.chassis} ${place.node === null ? 'does not exist' : 'does not run'}`;
   return { node: place.node, fault: place.runs ? null : why };
 }
 
-/** The gateway port on whose chassis alone a flow exists. ovn-trace takes that condition as true. */
-const residentAt = (flow: MatchedFlow | undefined) =>
+/** Returns the gateway port on whose chassis alone a flow exists. ovn-trace assumes that this condition is true. */
+const getResidentGateway = (flow: MatchedFlow | undefined) =>
   /(?<!!)is_chassis_resident\("cr-(.*?)"\)/.exec(flow?.match ?? '')?.[1];
 
 /**
- * A packet from outside enters on the gateway's chassis, unless it is for a floating address that is on the node of its
- * port.
+ * Finds the gateway port through which a packet from outside enters. It enters on the gateway's chassis, unless it is
+ * for a floating address that is on the node of its port.
  */
-function enteredGateway({ flows }: Passage): string | undefined {
+function findIngressGateway({ flows }: Passage): string | undefined {
   const dnat = flows.find(({ stage, actions }) => stage === 'lr_in_dnat' && /^ct_dnat\w*\(/m.test(actions));
-  return residentAt(dnat ?? flows.find(({ stage }) => stage === 'lr_in_admission'));
+  return getResidentGateway(dnat ?? flows.find(({ stage }) => stage === 'lr_in_admission'));
 }
 
 /**
- * Why a router's load balancer may not get a packet from inside.
- * @param here the node that routes it, if that is known
+ * Explains why a router's load balancer may not get a packet from inside, or returns null if it does.
+ * @param routingNode the node that routes the packet, if that is known
  */
-export function balancedElsewhere(at: OwnedPort, { flows, inPort }: Passage, here: string | null): string | null {
-  const name = residentAt(flows.find(({ actions }) => actions.includes('backends=')));
-  const gateway = at.kind === 'router' ? at.owner.ports.find((port) => port.name === name) : undefined;
-  if (gateway === undefined || name === inPort || (here !== null && here === carrierOf(gateway)?.node)) return null;
-  return `Its load balancer only exists on the chassis of its gateway${here === null ? '' : `, not on ${here}`}. Add it to the sender's switch`;
+export function balancedElsewhere(
+  ingress: OwnedPort,
+  { flows, inPort }: Passage,
+  routingNode: string | null,
+): string | null {
+  const name = getResidentGateway(flows.find(({ actions }) => actions.includes('backends=')));
+  const gateway = ingress.kind === 'router' ? ingress.owner.ports.find((port) => port.name === name) : undefined;
+  if (
+    gateway === undefined ||
+    name === inPort ||
+    (routingNode !== null && routingNode === findActiveChassis(gateway)?.node)
+  )
+    return null;
+  return `Its load balancer only exists on the chassis of its gateway${routingNode === null ? '' : `, not on ${routingNode}`}. Add it to the sender's switch`;
 }
 
 /**
- * The nodes choose a gateway by BFD. The Southbound only records that, up to an election later if the failed node was
- * its leader.
+ * Returns the chassis that carries a gateway's traffic. The nodes choose it by BFD. The Southbound only records their
+ * choice, up to an election later if the failed node was its leader.
  */
-function carrierOf({ activeOn, gateways }: RouterPort): ChassisPlace | null {
+function findActiveChassis({ activeOn, gateways }: RouterPort): ChassisPlace | null {
   const hasFailed =
     activeOn?.runs === false || gateways.some(({ chassis, bfd }) => chassis === activeOn?.chassis && bfd === 'down');
   return (hasFailed ? gateways.find(({ runs, bfd }) => runs && bfd === 'up') : undefined) ?? activeOn;
@@ -64,10 +76,10 @@ export function withTunnels(
   const bridged = new Set(
     network.switches.filter(({ ports }) => ports.some(({ type }) => type === 'localnet')).map(({ id }) => id),
   );
-  let here: string | null = null;
+  let currentNode: string | null = null;
   return drafts.map((draft) => {
-    const [from, to] = [here, draft.node];
-    here = bridged.has(draft.id) ? null : (to ?? here);
+    const [from, to] = [currentNode, draft.node];
+    currentNode = bridged.has(draft.id) ? null : (to ?? currentNode);
     if (from === null || to === null || from === to || draft.stops !== false) return draft;
     const ends = [from, to];
     const state = tunnels.find((one) => ends.includes(one.from) && ends.includes(one.to))?.state;
@@ -80,7 +92,7 @@ export function withTunnels(
 /** Stops the packet at a localnet port whose network has no bridge on the node where the packet enters or leaves. */
 export function withMappings(network: LogicalNetwork, drafts: readonly Draft[]): readonly Draft[] {
   const uplinks = network.switches.flatMap(({ ports }) => ports.filter(({ mappedOn }) => mappedOn !== undefined));
-  // A gateway without a chassis is on no node, and the nodes behind it need no bridge.
+  // A gateway without a chassis stays in the list as null: it is on no node, and the nodes behind it need no bridge.
   const nodes = drafts.filter(({ node, stops }) => node !== null || stops === true).map(({ node }) => node);
   return drafts.map((draft, index) => {
     const [uplink, node] = [uplinks.find(({ id }) => id === draft.id), nodes.at(index === 0 ? 0 : -1)];

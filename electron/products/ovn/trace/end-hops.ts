@@ -4,7 +4,10 @@ import { plain, type Draft } from './draft.ts';
 import type { Ports } from './ends.ts';
 import type { Probe } from './probe.ts';
 
-/** The first hop of a packet. */
+/**
+ * Builds the first hop of a traced packet: the port or router that sends it.
+ * @param onlyRules whether to judge by the rules alone, and ignore whether ports are up
+ */
 export function sender(ports: Ports, probe: Probe, onlyRules: boolean): Draft {
   const {
     from: { port },
@@ -13,21 +16,21 @@ export function sender(ports: Ports, probe: Probe, onlyRules: boolean): Draft {
     destination,
   } = probe;
   const address = isIpv6(destination) ? `[${destination}]:${probe.port}` : `${destination}:${probe.port}`;
-  const does = {
+  const textByProtocol = {
     icmp: `Pings ${destination}`,
     tcp: `Opens a connection to ${address}`,
     udp: `Sends UDP to ${address}`,
   };
-  const text = probe.isAnswer ? `Answers to ${destination}` : does[protocol];
+  const text = probe.isAnswer ? `Answers to ${destination}` : textByProtocol[protocol];
   const router = ports.get(port.peer ?? '');
   if (router !== undefined)
     return { ...plain, kind: router.kind, id: router.owner.id, name: titleOf(router.owner), text, stops: false };
-  const where =
+  const sourceSuffix =
     port.type === 'localnet' ? ` from ${source}, outside` : port.ips.includes(source) ? '' : ` from ${source}`;
-  return portHop(port, `${text}${where}`, onlyRules);
+  return portHop(port, `${text}${sourceSuffix}`, onlyRules);
 }
 
-/** Its last hop, if it gets that far. */
+/** Builds the last hop of a traced packet, as if it got that far: the port that receives it. */
 export function receiver(port: SwitchPort, { isAnswer }: Probe, onlyRules: boolean): Draft {
   const provider = port.options['network_name'] ?? '';
   const text =
@@ -41,8 +44,8 @@ function portHop(port: SwitchPort, text: string, onlyRules: boolean): Draft {
   const { id, state, boundTo } = port;
   const name = titleOf(port);
   if (port.type === 'localport' && state === null && !onlyRules) {
-    const unseen = `${name} is a local port. OVN does not say which nodes have an interface for it`;
-    return { ...plain, kind: 'port', id, name, text: unseen, stops: 'maybe' };
+    const unknownText = `${name} is a local port. OVN does not say which nodes have an interface for it`;
+    return { ...plain, kind: 'port', id, name, text: unknownText, stops: 'maybe' };
   }
   const faults = {
     unbound: `${name} is not bound to any node`,

@@ -4,15 +4,15 @@ import { titleOf, type Acl, type LogicalNetwork, type LogicalRouter } from '../.
 import { contains, endpointOf, subnetOf } from '../../../lib/ip.ts';
 import type { MatchedFlow, Passage } from './trace-output.ts';
 
-/** What a switch or router did with the packet. `text` has no full stop. */
+/** What a switch or router did with a traced packet. `text` has no full stop. */
 export interface Explanation {
   readonly text: string;
   readonly stage: string | null;
-  /** Ids of the rows that matched. */
+  /** The ids of the Northbound rows that matched. */
   readonly matched: readonly string[];
 }
 
-/** A flow that comes from a row of the user. */
+/** A matched flow that stems from one of the user's rows: an ACL, route, policy, NAT rule or load balancer. */
 interface Finding {
   readonly id: string | null;
   readonly stage: string;
@@ -21,32 +21,37 @@ interface Finding {
 }
 
 /**
- * Rows are found by what their flows say. `stage-hint` would not do: equal flows of several switches are one row, whose
- * hint names only one ACL.
- * @param leaves the port by which the packet left; null if it did not
- * @param title what to call a port
+ * Explains a passage, i.e. the flows that a packet matched in one switch or router, in terms of the user's rows. Rows
+ * are identified by the contents of their flows. `stage-hint` is unsuitable: equal flows of several switches are one
+ * row, whose hint names only one ACL.
+ * @param ingress the port by which the packet entered
+ * @param outPort the port by which it left; null if it did not
+ * @param title returns the display name of a port
  */
 export function explainPassage(
   network: LogicalNetwork,
-  at: OwnedPort,
+  ingress: OwnedPort,
   passage: Passage,
-  leaves: string | null,
+  outPort: string | null,
   title: (port: string) => string,
 ): Explanation {
   const findings = passage.flows.flatMap((flow) => {
-    const own = at.kind === 'router' ? routerFinding(at.owner, flow, title) : aclFinding(network, at.owner.acls, flow);
-    return own ?? balancerFinding(network, at.owner.loadBalancers, flow) ?? [];
+    const ruleFinding =
+      ingress.kind === 'router'
+        ? routerFinding(ingress.owner, flow, title)
+        : aclFinding(network, ingress.owner.acls, flow);
+    return ruleFinding ?? balancerFinding(network, ingress.owner.loadBalancers, flow) ?? [];
   });
   const matched = [...new Set(findings.flatMap(({ id }) => id ?? []))];
   const last = passage.flows.at(-1);
-  if (leaves === null) {
+  if (outPort === null) {
     const cause = findings.findLast(({ drops }) => drops === true);
     return { text: cause?.text ?? dropText(last), stage: cause?.stage ?? last?.stage ?? null, matched };
   }
   const passed = findings.filter(({ drops }) => drops !== true);
   if (passed.length === 0) {
     const lookup = passage.flows.findLast(({ stage }) => /l2_lkup|l2_unknown/.test(stage));
-    return { text: `Forwards to ${title(leaves)}`, stage: lookup?.stage ?? null, matched };
+    return { text: `Forwards to ${title(outPort)}`, stage: lookup?.stage ?? null, matched };
   }
   return {
     text: [...new Set(passed.map(({ text }) => text))].join('. '),
@@ -55,25 +60,28 @@ export function explainPassage(
   };
 }
 
-/** Whether the packet has ended as a ping that a router answers. */
+/** Whether the passage ends with a router replying to a ping. */
 export const answersPing = ({ flows }: Passage): boolean =>
   /^icmp(4\.type = 0|6\.type = 129);$/m.test(flows.at(-1)?.actions ?? '');
 
-/** Whether the packet has ended because a router first has to ask for the MAC address of the next hop. */
+/** Whether the passage ends because a router first has to resolve the MAC address of the next hop. */
 export const asksForMac = ({ flows }: Passage): boolean => flows.at(-1)?.stage === 'lr_in_arp_request';
 
-/** Whether the packet has ended because its TTL has run out. */
+/** Whether the passage ends because the packet's TTL has expired. */
 export const expires = ({ flows }: Passage): boolean => flows.at(-1)?.match.includes('ip.ttl == {0, 1}') === true;
 
 /** Whether the match of a flow is that of a rule. ovn-northd may put conditions of its own before it. */
 export const hasMatchOf = (match: string, rule: Pick<Acl, 'match'>): boolean =>
   match === rule.match || match.endsWith(`(${rule.match})`);
 
-/** E.g. `ACL db-default`, `ACL 900 (udp)`. */
+/** Formats the display name of an ACL, e.g. `ACL db-default` or `ACL 900 (udp)`. */
 export const aclTitle = ({ name, priority, match }: Acl): string =>
   `ACL ${name === '' ? `${priority} (${match})` : name}`;
 
-/** The priority of an ACL's flow is its own plus 1000 (ovn-northd(8), "Ingress Table: from-lport ACL evaluation"). */
+/**
+ * Finds the ACL behind a flow. The priority of an ACL's flow is its own plus 1000 (ovn-northd(8), "Ingress Table:
+ * from-lport ACL evaluation").
+ */
 function aclFinding(
   network: LogicalNetwork,
   ids: readonly string[],
@@ -88,10 +96,10 @@ function aclFinding(
     ids.includes(acl.id);
   const acl = network.acls.find(fits);
   if (acl === undefined) return null;
-  const does = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
+  const effect = { drop: 'drops the packet', reject: 'rejects the packet', pass: 'passes it to the next tier' }[
     acl.action
   ];
-  return { id: acl.id, stage, text: `${aclTitle(acl)} ${does ?? 'allows the packet'}`, drops: isDropping(acl) };
+  return { id: acl.id, stage, text: `${aclTitle(acl)} ${effect ?? 'allows the packet'}`, drops: isDropping(acl) };
 }
 
 function routerFinding(
@@ -102,8 +110,9 @@ function routerFinding(
   const drops = /^drop;$/m.test(actions);
   const [, prefix] = /ip[46]\.(?:dst|src) == ([\da-f.:]+\/\d+)/.exec(match) ?? [];
   if (stage === 'lr_in_ip_routing' && prefix !== undefined) {
-    const isIt = (one: string) => (subnetOf(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === subnetOf(prefix);
-    const route = router.routes.find((one) => isIt(one.prefix));
+    const isMatchedPrefix = (one: string) =>
+      (subnetOf(one) ?? `${one}/${one.includes(':') ? 128 : 32}`) === subnetOf(prefix);
+    const route = router.routes.find((one) => isMatchedPrefix(one.prefix));
     const [, port] = /^outport = "(.*)";$/m.exec(actions) ?? [];
     const via = route?.kind === 'static' && route.nextHop !== null && port !== undefined ? ` via ${route.nextHop}` : '';
     const text = drops
@@ -115,12 +124,12 @@ function routerFinding(
     (one) => stage === 'lr_in_policy' && one.priority === priority && one.match === match,
   );
   if (policy !== undefined) {
-    const does = drops
+    const effect = drops
       ? 'drops the packet'
       : policy.action === 'reroute'
         ? `sends it to ${policy.nextHops.join(' or ')}`
         : 'allows the packet';
-    return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${does}`, drops };
+    return { id: policy.id, stage, text: `Policy ${priority} (${match}) ${effect}`, drops };
   }
   const [, kind, address] = /^ct_([sd]nat)(?:_in_czone)?\(([\da-f.:]+)[,)]/m.exec(actions) ?? [];
   if (address === undefined) return null;
@@ -142,28 +151,28 @@ function balancerFinding(
   { stage, match, actions }: MatchedFlow,
 ): Finding | null {
   if (stage !== 'ls_in_lb' && stage !== 'lr_in_dnat') return null;
-  const words = match.split(/[\s()]+/);
-  const found = network.loadBalancers
+  const tokens = match.split(/[\s()]+/);
+  const candidates = network.loadBalancers
     .filter(({ id }) => ids.includes(id))
     .flatMap((balancer) => balancer.vips.map((one) => ({ balancer, backends: one.backends, ...endpointOf(one.vip) })))
     .filter(
       ({ balancer, address, port }) =>
-        words.includes(address) &&
-        (port === null || (words.includes(String(port)) && match.includes(balancer.protocol))),
+        tokens.includes(address) &&
+        (port === null || (tokens.includes(String(port)) && match.includes(balancer.protocol))),
     );
-  const [best] = found.toSorted((a, b) => (b.port ?? 0) - (a.port ?? 0));
+  const [best] = candidates.toSorted((a, b) => (b.port ?? 0) - (a.port ?? 0));
   if (best === undefined) return null;
   const { balancer, backends } = best;
   const drops = !actions.includes('backends=');
-  const does = drops
+  const effect = drops
     ? 'has no backend'
     : backends.length === 1
       ? `sends it to ${backends[0]}`
       : `picks one of its ${backends.length} backends`;
-  return { id: balancer.id, stage, text: `Load balancer ${titleOf(balancer)} ${does}`, drops };
+  return { id: balancer.id, stage, text: `Load balancer ${titleOf(balancer)} ${effect}`, drops };
 }
 
-/** By the stage of the last flow (ovn-northd(8)). */
+/** The reason for a drop, by the pipeline stage of the last flow (ovn-northd(8)). */
 const dropTexts: readonly (readonly [RegExp, string])[] = [
   [/^lr_in_ip_routing/, 'No route to the destination'],
   [/^lr_in_arp_request$/, 'The router does not know the MAC address of the next hop yet, and asks for it'],

@@ -10,7 +10,7 @@ import type { Probe } from './probe.ts';
 import { followedBy, inGatewayRouter, simulate, type OvnTrace, type Simulated } from './simulate.ts';
 import { readRouterAnswer, readUnparsed, type Passage } from './trace-output.ts';
 
-/** What ovn-trace and the state of the lab say about a packet. */
+/** What ovn-trace and the state of the lab show about a packet and its reply. */
 export type Followed = Pick<
   Trace,
   'delivered' | 'verdict' | 'headline' | 'hops' | 'answer' | 'simulation' | 'rulesMayDiffer'
@@ -18,12 +18,13 @@ export type Followed = Pick<
   readonly passages: readonly Passage[];
 };
 
-/** How many backends of a load balancer are followed. */
-const mostBackends = 8;
+/** The maximum number of a load balancer's backends that are traced. */
+const maxBackends = 8;
 
 /**
- * Follows a packet and its answer. ovn-trace would pick a backend at random, so each gets its own run.
- * @param tunnels null to ask only the rules
+ * Traces a packet and its reply through the logical network, and judges whether they arrive. ovn-trace would pick a
+ * load balancer's backend at random, so each backend gets its own run.
+ * @param tunnels the state of the tunnels, or null to judge by the rules alone
  */
 export async function follow(
   network: LogicalNetwork,
@@ -31,22 +32,30 @@ export async function follow(
   probe: Probe,
   ovnTrace: OvnTrace,
 ): Promise<Followed> {
-  const wayThere = (run: OvnTrace) => simulate(network, probe, run, (...way) => inGatewayRouter(network, ...way));
-  const first = await wayThere(ovnTrace);
+  const simulateForward = (run: OvnTrace) =>
+    simulate(network, probe, run, (...args) => inGatewayRouter(network, ...args));
+  const first = await simulateForward(ovnTrace);
   const backends = backendsOf(first);
-  const ways: (Followed & { readonly backend: string })[] = [];
-  for (const backend of backends.slice(0, mostBackends)) {
-    const simulated = faithful(first, await wayThere((words) => ovnTrace([`--lb-dst=${backend}`, ...words])));
+  const backendResults: (Followed & { readonly backend: string })[] = [];
+  for (const backend of backends.slice(0, maxBackends)) {
+    const simulated = faithful(
+      first,
+      await simulateForward((traceArgs) => ovnTrace([`--lb-dst=${backend}`, ...traceArgs])),
+    );
     if (simulated === null) break;
-    ways.push({ ...(await judge(network, tunnels, probe, simulated, ovnTrace)), backend });
+    backendResults.push({ ...(await judge(network, tunnels, probe, simulated, ovnTrace)), backend });
   }
-  const working = ways.filter(({ verdict }) => verdict === 'works');
-  const shown = ways.find(({ verdict }) => verdict !== 'works') ?? ways[0];
-  const { backend, ...way } = shown ?? { ...(await judge(network, tunnels, probe, first, ovnTrace)), backend: '' };
-  const part = ways.length < backends.length ? ` (followed to ${ways.length || 1} of ${backends.length} backends)` : '';
-  if (ways.every(({ verdict }) => verdict === way.verdict)) return { ...way, headline: `${way.headline}${part}` };
-  const headline = `Works for ${working.length} of ${ways.length} backends${part}. For ${backend}: ${way.headline}`;
-  return { ...way, verdict: 'unknown', headline };
+  const working = backendResults.filter(({ verdict }) => verdict === 'works');
+  const shown = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
+  const { backend, ...result } = shown ?? { ...(await judge(network, tunnels, probe, first, ovnTrace)), backend: '' };
+  const coverageNote =
+    backendResults.length < backends.length
+      ? ` (followed to ${backendResults.length || 1} of ${backends.length} backends)`
+      : '';
+  if (backendResults.every(({ verdict }) => verdict === result.verdict))
+    return { ...result, headline: `${result.headline}${coverageNote}` };
+  const headline = `Works for ${working.length} of ${backendResults.length} backends${coverageNote}. For ${backend}: ${result.headline}`;
+  return { ...result, verdict: 'unknown', headline };
 }
 
 async function judge(
@@ -57,47 +66,57 @@ async function judge(
   ovnTrace: OvnTrace,
 ): Promise<Followed> {
   const unparsed = readUnparsed(simulation?.output ?? '');
-  // What is dropped anyway stays so.
-  const checkedForArp = async (packet: Probe, way: readonly Hop[]) => {
-    const why = stopOf(way) === undefined ? await blockedArp(network, packet, ovnTrace) : null;
-    if (why === null) return way;
-    return settled(way.map((hop, at) => (at === 1 ? { ...hop, text: why, stops: 'maybe' } : { ...hop, stops: false })));
+  // ARP is only checked for a packet that is not dropped anyway.
+  const checkedForArp = async (packet: Probe, pathHops: readonly Hop[]) => {
+    const why = stopOf(pathHops) === undefined ? await blockedArp(network, packet, ovnTrace) : null;
+    if (why === null) return pathHops;
+    return settled(
+      pathHops.map((hop, at) => (at === 1 ? { ...hop, text: why, stops: 'maybe' } : { ...hop, stops: false })),
+    );
   };
   const traced = hopsOf(network, tunnels, probe, passages, { unparsed });
   const hops = await checkedForArp(probe, traced);
-  const there = { probe, passages, hops };
-  const reply = stopOf(hops) === undefined ? answerTo(network, there) : null;
+  const forwardPath = { probe, passages, hops };
+  const reply = stopOf(hops) === undefined ? answerTo(network, forwardPath) : null;
   const rulesMayDiffer = stopOf(traced)?.text !== stopOf(hopsOf(network, null, probe, passages))?.text;
   const judged = (answer: readonly Hop[]) => ({
     hops,
     answer,
     passages,
     rulesMayDiffer,
-    ...verdictOf(probe, hops, answer, tunnels === null),
+    ...judgeOutcome(probe, hops, answer, tunnels === null),
   });
   if (reply === null || simulation === null) return { ...judged([]), simulation };
   const last = hops.at(-1);
-  const own = last?.kind === 'router' ? readRouterAnswer(simulation.output, last.inPort ?? '') : undefined;
-  if (own !== undefined && !own.outputs.includes(own.inPort)) {
-    const doubt = () => (own.outputs.length === 0 ? null : 'It sends its answer another way than the ping came');
-    return { ...judged(hopsOf(network, tunnels, reply, [own], { unparsed, doubt })), simulation };
+  const routerReply = last?.kind === 'router' ? readRouterAnswer(simulation.output, last.inPort ?? '') : undefined;
+  if (routerReply !== undefined && !routerReply.outputs.includes(routerReply.inPort)) {
+    const doubt = () =>
+      routerReply.outputs.length === 0 ? null : 'It sends its answer another way than the ping came';
+    return { ...judged(hopsOf(network, tunnels, reply, [routerReply], { unparsed, doubt })), simulation };
   }
-  const back = await simulate(network, reply, ovnTrace, undoingNat(network, there));
-  const doubt = doubtsOf(network, there, back.passages);
-  const answer = checkedForNat(network, there, hopsOf(network, tunnels, reply, back.passages, { unparsed, doubt }));
+  const replySimulation = await simulate(network, reply, ovnTrace, undoingNat(network, forwardPath));
+  const doubt = doubtsOf(network, forwardPath, replySimulation.passages);
+  const answer = checkedForNat(
+    network,
+    forwardPath,
+    hopsOf(network, tunnels, reply, replySimulation.passages, { unparsed, doubt }),
+  );
   return {
     ...judged(await checkedForArp(reply, answer)),
-    simulation: back.simulation === null ? simulation : followedBy(simulation, 'The answer', back.simulation),
+    simulation:
+      replySimulation.simulation === null
+        ? simulation
+        : followedBy(simulation, 'The answer', replySimulation.simulation),
   };
 }
 
-function verdictOf(
+function judgeOutcome(
   { protocol }: Probe,
   hops: readonly Hop[],
   answer: readonly Hop[],
   onlyRules: boolean,
 ): Pick<Trace, 'delivered' | 'verdict' | 'headline'> {
-  const [stop, back, last] = [stopOf(hops), stopOf(answer), hops.at(-1)];
+  const [stop, replyStop, last] = [stopOf(hops), stopOf(answer), hops.at(-1)];
   if (stop?.state === 'unknown')
     return { delivered: false, verdict: 'unknown', headline: `Not known beyond ${stop.name}` };
   if (stop !== undefined)
@@ -107,14 +126,14 @@ function verdictOf(
       headline: `${onlyRules ? 'The rules drop it' : 'Dropped'} at ${stop.name}`,
     };
   const to = last?.kind === 'switch' ? `the ports of ${last.name}` : last?.name;
-  const there = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${to}`;
-  if (back === undefined) return { delivered: true, verdict: 'works', headline: there };
-  const isKnown = back.state === 'dropped';
-  const what = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isKnown ? 'dropped at' : 'not known beyond'} ${back.name}`;
-  // Much UDP needs no answer.
+  const deliveredText = `${onlyRules ? 'The rules let it through' : 'Delivered'} to ${to}`;
+  if (replyStop === undefined) return { delivered: true, verdict: 'works', headline: deliveredText };
+  const isKnown = replyStop.state === 'dropped';
+  const replyText = `${protocol === 'udp' ? 'an' : 'the'} answer is ${isKnown ? 'dropped at' : 'not known beyond'} ${replyStop.name}`;
+  // A lost reply does not fail a UDP trace, because much UDP traffic needs none.
   return {
     delivered: true,
     verdict: protocol === 'udp' ? 'works' : isKnown ? 'fails' : 'unknown',
-    headline: `${there}, but ${what}`,
+    headline: `${deliveredText}, but ${replyText}`,
   };
 }

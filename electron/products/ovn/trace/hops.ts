@@ -13,16 +13,17 @@ import { answeringRouter } from './next-router.ts';
 import { asksDhcp, groupMac, type Probe } from './probe.ts';
 import type { Passage, Unparsed } from './trace-output.ts';
 
-interface Known {
+interface TraceCaveats {
   readonly unparsed?: readonly Unparsed[];
-  /** Why the flows of a passage may not be those of the real packet. */
+  /** Explains why the flows of a passage may not be those of the real packet, or returns null. */
   readonly doubt?: (passage: Passage) => string | null;
 }
 
 /**
- * The way of a packet. ovn-trace only knows the logical flows: it delivers to unbound ports, and through dead gateways
- * and tunnels.
- * @param tunnels null to ask only the rules
+ * Converts ovn-trace's passages (one per switch or router) into the hops that the user sees, and corrects them with the
+ * lab's real state. ovn-trace only knows the logical flows: it delivers to unbound ports, and through dead gateways and
+ * tunnels.
+ * @param tunnels the state of the tunnels, or null to judge by the rules alone
  * @param passages empty if the workload would not find its next hop
  */
 export function hopsOf(
@@ -30,13 +31,13 @@ export function hopsOf(
   tunnels: readonly TunnelView[] | null,
   probe: Probe,
   passages: readonly Passage[],
-  { unparsed = [], doubt = () => null }: Known = {},
+  { unparsed = [], doubt = () => null }: TraceCaveats = {},
 ): readonly Hop[] {
   const ports = portsByName(network);
   const onlyRules = tunnels === null;
   const isForGroup = groupMac(probe.from.owner, probe.destination) !== null;
-  const ended = (all: readonly Draft[]) =>
-    settled(onlyRules ? all : withMappings(network, withTunnels(network, tunnels, all)));
+  const finalise = (allDrafts: readonly Draft[]) =>
+    settled(onlyRules ? allDrafts : withMappings(network, withTunnels(network, tunnels, allDrafts)));
   let drafts = [sender(ports, probe, onlyRules)];
   if ('missing' in probe.next) {
     const { owner, port } = probe.from;
@@ -52,40 +53,41 @@ export function hopsOf(
   }
   let end: OwnedPort | null = null;
   for (const [index, passage] of passages.entries()) {
-    const at = ports.get(passage.inPort);
-    if (at === undefined) continue;
+    const ingress = ports.get(passage.inPort);
+    if (ingress === undefined) continue;
     const next = passages[index + 1];
-    const wanted = passage.outputs.find((name) => name === probe.to?.port.name);
+    const destinationOutput = passage.outputs.find((name) => name === probe.to?.port.name);
     // A packet for a NAT address of the router itself enters it again without an output.
-    const leaves = wanted ?? passage.outputs.at(-1) ?? (next === undefined ? null : (passage.egress.at(-1) ?? null));
+    const outPort =
+      destinationOutput ?? passage.outputs.at(-1) ?? (next === undefined ? null : (passage.egress.at(-1) ?? null));
     const disabled =
-      leaves === null && 'mac' in probe.next
+      outPort === null && 'mac' in probe.next
         ? disabledCause(ports, passages.slice(0, index + 1), { mac: probe.next.mac, ip: probe.destination })
         : null;
-    const rules = unparsedAt(network, at, unparsed);
-    const here = onlyRules ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
-    const unsure = doubt(passage) ?? balancedElsewhere(at, passage, here);
-    const { node, fault } = placeOf(at, passage);
-    const down = onlyRules ? null : fault;
+    const rules = unparsedAt(network, ingress, unparsed);
+    const currentNode = onlyRules ? null : (drafts.findLast(({ node }) => node !== null)?.node ?? null);
+    const uncertainty = doubt(passage) ?? balancedElsewhere(ingress, passage, currentNode);
+    const { node, fault } = placeOf(ingress, passage);
+    const gatewayFault = onlyRules ? null : fault;
     const outside =
-      disabled === null && down === null && asksForMac(passage)
-        ? beyondRouter(network, ports, passage, probe, onlyRules)
+      disabled === null && gatewayFault === null && asksForMac(passage)
+        ? continuePastRouter(network, ports, passage, probe, onlyRules)
         : null;
     drafts.push({
-      ...crossing(network, ports, passage, at, leaves),
+      ...buildPassageHop(network, ports, passage, ingress, outPort),
       node,
-      ...(down === null ? {} : { text: down, stops: true }),
+      ...(gatewayFault === null ? {} : { text: gatewayFault, stops: true }),
       ...(disabled === null ? {} : { text: `${portTitle(ports, disabled)} is disabled` }),
-      ...(unsure === null ? {} : { text: unsure, stops: 'maybe' }),
+      ...(uncertainty === null ? {} : { text: uncertainty, stops: 'maybe' }),
       ...(rules.length === 0 ? {} : { unparsed: rules }),
       ...outside?.router,
     });
-    if (isForGroup && leaves !== null)
-      return settled([...drafts.slice(0, -1), ...flooded(ports, probe, passage, drafts)]);
-    if (outside !== null && outside.rest.length > 0) return ended([...drafts, ...outside.rest]);
-    if (expires(passage)) drafts = oneRound(drafts);
-    end = ports.get(leaves ?? passage.egress.at(-1) ?? '') ?? null;
-    if (wanted !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
+    if (isForGroup && outPort !== null)
+      return settled([...drafts.slice(0, -1), ...buildFloodHop(ports, probe, passage, drafts)]);
+    if (outside !== null && outside.rest.length > 0) return finalise([...drafts, ...outside.rest]);
+    if (expires(passage)) drafts = collapseLoop(drafts);
+    end = ports.get(outPort ?? passage.egress.at(-1) ?? '') ?? null;
+    if (destinationOutput !== undefined && end?.kind === 'switch' && end.port.peer === null) break;
   }
   const destination = end?.kind === 'switch' && end.port.peer === null ? end : probe.to;
   const last = drafts.at(-1);
@@ -100,41 +102,41 @@ export function hopsOf(
     drafts[drafts.length - 1] = { ...last, text, stops: 'maybe' };
   }
   if (destination?.kind === 'switch') drafts.push(receiver(destination.port, probe, onlyRules));
-  return ended(drafts);
+  return finalise(drafts);
 }
 
-/** The last hop of a broadcast: its switch, which gives it to many ports, or answers it itself. */
-function flooded(ports: Ports, probe: Probe, { outputs }: Passage, drafts: readonly Draft[]): readonly Draft[] {
+/** Builds the last hop of a broadcast: its switch, which floods it to many ports, or replies to it itself. */
+function buildFloodHop(ports: Ports, probe: Probe, { outputs }: Passage, drafts: readonly Draft[]): readonly Draft[] {
   const names = outputs.map((name) => portTitle(ports, name));
-  const few = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
+  const shownNames = names.length <= 4 ? names : [...names.slice(0, 3), `${names.length - 3} others`];
   const ending: Partial<Draft> = outputs.includes(probe.from.port.name)
     ? { text: 'OVN answers the packet itself' }
     : asksDhcp(probe)
       ? {
-          text: `OVN gives no address, and floods it to ${listed(few)}. One of these would have to answer`,
+          text: `OVN gives no address, and floods it to ${listed(shownNames)}. One of these would have to answer`,
           stops: 'maybe',
         }
-      : { text: `Floods it to ${listed(few)}` };
+      : { text: `Floods it to ${listed(shownNames)}` };
   return drafts.slice(-1).map((draft) => ({ ...draft, ...ending, outPort: null }));
 }
 
 /**
- * ovn-trace ends where a router asks for a MAC address. Null if only ports of OVN could answer, since it would know
- * theirs. The rules allow the rest of the way if the next switch has no ACLs, and the sender of a packet will answer
- * for its own address.
+ * Continues a trace that ovn-trace has ended where a router resolves a MAC address. Returns null if only ports of OVN
+ * could reply, since the router would know their addresses. The rules allow the rest of the path if the next switch has
+ * no ACLs, and the sender of a packet will reply to ARP for its own address.
  */
-function beyondRouter(network: LogicalNetwork, ports: Ports, passage: Passage, probe: Probe, onlyRules: boolean) {
+function continuePastRouter(network: LogicalNetwork, ports: Ports, passage: Passage, probe: Probe, onlyRules: boolean) {
   const { out = '', address } = routedTo(passage, probe.destination);
   const link = [...ports.values()].find(({ port }) => port.peer === out);
   const next = link?.kind === 'switch' ? link.owner : undefined;
   const isSender = probe.isAnswer === true && probe.to?.kind === 'switch' && probe.to.owner === next;
-  const open = next?.ports.find((one) => (isSender ? one === probe.to?.port : one.addresses.includes('unknown')));
-  if (link === undefined || next === undefined || open === undefined) return null;
-  const asks = `Routes it to ${portTitle(ports, out)}, and asks for the MAC address of ${address}`;
+  const exitPort = next?.ports.find((one) => (isSender ? one === probe.to?.port : one.addresses.includes('unknown')));
+  if (link === undefined || next === undefined || exitPort === undefined) return null;
+  const arpText = `Routes it to ${portTitle(ports, out)}, and asks for the MAC address of ${address}`;
   const staysInside = answeringRouter(network, ports, passage, probe.destination) !== null;
   if (staysInside || next.acls.length > 0 || !(onlyRules || (isSender && address === probe.destination)))
     return {
-      router: { text: `${asks}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
+      router: { text: `${arpText}. The packet only goes on if that host answers`, stops: 'maybe' } as const,
       rest: [],
     };
   const hop = {
@@ -143,16 +145,16 @@ function beyondRouter(network: LogicalNetwork, ports: Ports, passage: Passage, p
     id: next.id,
     name: titleOf(next),
     inPort: link.port.name,
-    outPort: open.name,
+    outPort: exitPort.name,
   } as const;
   return {
-    router: { text: asks, outPort: out, stops: false },
-    rest: [{ ...hop, text: 'Has no ACLs', stops: false }, receiver(open, probe, onlyRules)],
+    router: { text: arpText, outPort: out, stops: false },
+    rest: [{ ...hop, text: 'Has no ACLs', stops: false }, receiver(exitPort, probe, onlyRules)],
   };
 }
 
-/** Leaves out the repeated rounds of a packet whose TTL has run out at the last hop. */
-function oneRound(drafts: readonly Draft[]): Draft[] {
+/** Removes the repeated rounds of a routing loop, for a packet whose TTL has expired at the last hop. */
+function collapseLoop(drafts: readonly Draft[]): Draft[] {
   const last = drafts.at(-1);
   if (last === undefined) return [];
   const visits = drafts.flatMap(({ inPort }, index) => (inPort === last.inPort ? index : []));
@@ -164,23 +166,23 @@ function oneRound(drafts: readonly Draft[]): Draft[] {
   return [...drafts.slice(0, visits[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
 }
 
-function crossing(
+function buildPassageHop(
   network: LogicalNetwork,
   ports: Ports,
   passage: Passage,
-  at: OwnedPort,
-  leaves: string | null,
+  ingress: OwnedPort,
+  outPort: string | null,
 ): Draft {
-  const { kind, owner } = at;
+  const { kind, owner } = ingress;
   const hop = {
-    ...explainPassage(network, at, passage, leaves, (name) => portTitle(ports, name)),
+    ...explainPassage(network, ingress, passage, outPort, (name) => portTitle(ports, name)),
     kind,
     id: owner.id,
     name: titleOf(owner),
     inPort: passage.inPort,
-    outPort: leaves,
+    outPort: outPort,
     node: null,
-    stops: leaves === null,
+    stops: outPort === null,
   };
   return kind === 'router' && answersPing(passage) ? { ...hop, text: 'Answers the ping', stops: false } : hop;
 }

@@ -22,79 +22,86 @@ import { notSent, sentWords } from './sent-words.ts';
 import { firstWords, type OvnTrace } from './simulate.ts';
 import { knownRecipeOf, type Catalogue } from '../../../core/recipes/catalogue.ts';
 
-/** Milliseconds to wait for the databases, and for a program that reads the whole Southbound. */
-const limits = { observe: 10_000, command: 60_000 };
+/** The timeouts for observing the databases, and for a program that reads the whole Southbound. */
+const timeoutsMs = { observe: 10_000, command: 60_000 };
 
-/** See `SettleOptions`. */
-interface Wait {
+/** How long to observe a lab before using its state (see `SettleOptions`). */
+interface ObserveOptions {
   readonly warnings?: true;
   readonly once?: true;
 }
 
-/** What is asked of the labs. */
+/** The operations on labs that this module needs. */
 interface ObservedLabs {
-  inspect(lab: string, wait: Wait & { readonly timeout: number; readonly usage: false }): Promise<LabView>;
-  /** Null unless the lab is being observed. */
+  inspect(lab: string, wait: ObserveOptions & { readonly timeout: number; readonly usage: false }): Promise<LabView>;
+  /** Returns the lab's logical network, or null unless the lab is being observed. */
   network(lab: string): LogicalNetwork | null;
   find(lab: string): Promise<Found>;
 }
 
-interface Parts {
+interface NetworksDependencies {
   readonly engine: Pick<Engine, 'exec' | 'attach'>;
   readonly labs: ObservedLabs;
   readonly recipes: Catalogue;
 }
 
-/** A lab at the moment of a question. */
-interface Seen {
+/** The state of a lab at the moment of a request. */
+interface LabState {
   readonly view: LabView;
   readonly network: LogicalNetwork;
   readonly running: readonly FoundNode[];
 }
 
-/** Answers questions about the logical networks of labs. */
+/**
+ * Serves the requests about the logical network of an OVN lab: its switches and routers, their logical flows, and
+ * packet traces.
+ */
 export class Networks {
-  constructor(private readonly parts: Parts) {}
+  constructor(private readonly dependencies: NetworksDependencies) {}
 
   /**
+   * Returns the logical network of a lab.
    * @throws LabError 'input/invalid' if the lab has no logical network, 'source/silent' if no server of the Northbound
    *   responds
    */
   async inspect(lab: string): Promise<LogicalNetwork> {
-    return (await this.#see(lab)).network;
+    return (await this.#observe(lab)).network;
   }
 
+  /** Lists the logical flows of the switch or router with this UUID. */
   async flows(lab: string, id: string, signal: AbortSignal): Promise<LogicalFlows> {
-    const seen = await this.#see(lab);
-    if (![...seen.network.switches, ...seen.network.routers].some((one) => one.id === id))
+    const labState = await this.#observe(lab);
+    if (![...labState.network.switches, ...labState.network.routers].some((one) => one.id === id))
       throw new LabError('input/unknown', 'This switch or router does not exist any more.', { field: 'id' });
-    const { command, node, stdout } = await this.#askSouthbound(seen, 'ovn-sbctl', ['lflow-list', id], signal);
-    return { command, node, flows: readLogicalFlows(stdout) };
+    const { command, node, stdout } = await this.#querySouthbound(labState, 'ovn-sbctl', ['lflow-list', id], signal);
+    return { command, node, flows: parseLogicalFlows(stdout) };
   }
 
-  async trace(lab: string, asked: TraceInput, signal: AbortSignal): Promise<Trace> {
-    const onlyRules = asked.rules === true;
-    if (onlyRules && asked.send === true)
+  /** Traces a packet with ovn-trace. With `send`, it also sends a real packet, and compares the two results. */
+  async trace(lab: string, input: TraceInput, signal: AbortSignal): Promise<Trace> {
+    const onlyRules = input.rules === true;
+    if (onlyRules && input.send === true)
       throw new LabError('input/invalid', 'A real packet cannot ask only the rules.', { field: 'rules' });
     // A large Southbound does not respond while ovn-trace reads it, so open observers would load it again from another
-    // server.
-    const seen = await this.#see(lab, onlyRules ? { once: true } : { warnings: true });
-    const probe = probeOf(seen.network, asked);
-    let { passages, ...simulated } = await this.#follow(seen, probe, onlyRules, signal);
+    // server. A trace of the rules alone therefore observes the lab only once.
+    const labState = await this.#observe(lab, onlyRules ? { once: true } : { warnings: true });
+    const probe = probeOf(labState.network, input);
+    let { passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal);
     let sent: SentPacket | null = null;
-    if (asked.send === true) {
-      const arrival = await this.#send(seen, probe, simulated.hops, signal);
-      // The real packet has made the router learn the address that it was missing.
-      if (passages.some(asksForMac)) ({ passages, ...simulated } = await this.#follow(seen, probe, onlyRules, signal));
+    if (input.send === true) {
+      const arrival = await this.#send(labState, probe, simulated.hops, signal);
+      // The real packet has made the router learn the MAC address that it was missing, so the trace is repeated.
+      if (passages.some(asksForMac))
+        ({ passages, ...simulated } = await this.#tracePacket(labState, probe, onlyRules, signal));
       sent =
         typeof arrival === 'object' && 'why' in arrival
           ? notSent(arrival.why)
-          : sentWords(seen.network, simulated.hops, probe, arrival);
+          : sentWords(labState.network, simulated.hops, probe, arrival);
     }
     const { protocol, port, source, destination } = probe;
     return {
       from: probe.from.port.name,
-      to: asked.to,
+      to: input.to,
       source,
       destination,
       protocol,
@@ -106,9 +113,9 @@ export class Networks {
     };
   }
 
-  async #see(lab: string, wait: Wait = {}): Promise<Seen> {
-    const { labs, recipes } = this.parts;
-    const view = await labs.inspect(lab, { timeout: limits.observe, usage: false, ...wait });
+  async #observe(lab: string, wait: ObserveOptions = {}): Promise<LabState> {
+    const { labs, recipes } = this.dependencies;
+    const view = await labs.inspect(lab, { timeout: timeoutsMs.observe, usage: false, ...wait });
     if (knownRecipeOf(recipes, view.request)?.info.hasNetwork !== true)
       throw new LabError('input/invalid', `${lab} has no logical network. Only labs with OVN have one.`, {
         field: 'lab',
@@ -121,83 +128,112 @@ export class Networks {
     return { view, network, running: (await labs.find(lab)).nodes.filter(({ state }) => state === 'running') };
   }
 
-  /** ovn-trace spends its time on reading all flows, so another node follows the likely answer meanwhile. */
-  async #follow(seen: Seen, probe: Probe, onlyRules: boolean, signal: AbortSignal): Promise<Followed> {
-    const run = async (words: readonly string[], until: AbortSignal, node?: string) => {
-      const { stdout, stderr, ...ran } = await this.#askSouthbound(seen, 'ovn-trace', words, until, node);
-      return { ...ran, output: stderr + stdout };
+  /**
+   * Traces a packet and its reply. ovn-trace spends most of its time reading all flows, so a second node traces the
+   * likely reply in parallel.
+   */
+  async #tracePacket(labState: LabState, probe: Probe, onlyRules: boolean, signal: AbortSignal): Promise<Followed> {
+    const run = async (argv: readonly string[], abortSignal: AbortSignal, node?: string) => {
+      const { stdout, stderr, ...invocation } = await this.#querySouthbound(
+        labState,
+        'ovn-trace',
+        argv,
+        abortSignal,
+        node,
+      );
+      return { ...invocation, output: stderr + stdout };
     };
-    const [answer, second, done] = [likelyAnswer(seen.network, probe), secondServer(seen), new AbortController()];
-    const guess = answer === null ? null : firstWords(answer);
-    // If it fails, the first server is asked, and reports its own error.
-    const early = guess && second && run(guess, AbortSignal.any([signal, done.signal]), second).catch(() => null);
-    const ovnTrace: OvnTrace = async (words) =>
-      (isDeepStrictEqual(words, guess) && (await early)) || run(words, signal);
+    const [likelyReply, secondNode, done] = [
+      likelyAnswer(labState.network, probe),
+      findSecondServer(labState),
+      new AbortController(),
+    ];
+    const replyArgs = likelyReply === null ? null : firstWords(likelyReply);
+    // If the speculative run fails, the first server is used instead, and reports its own error.
+    const speculativeRun =
+      replyArgs && secondNode && run(replyArgs, AbortSignal.any([signal, done.signal]), secondNode).catch(() => null);
+    const ovnTrace: OvnTrace = async (argv) =>
+      (isDeepStrictEqual(argv, replyArgs) && (await speculativeRun)) || run(argv, signal);
     try {
-      return await follow(seen.network, onlyRules ? null : seen.view.tunnels, probe, ovnTrace);
+      return await follow(labState.network, onlyRules ? null : labState.view.tunnels, probe, ovnTrace);
     } finally {
       done.abort();
-      await early;
+      await speculativeRun;
     }
   }
 
-  async #send(seen: Seen, probe: Probe, hops: readonly Hop[], signal: AbortSignal): Promise<Arrival | { why: string }> {
+  async #send(
+    labState: LabState,
+    probe: Probe,
+    hops: readonly Hop[],
+    signal: AbortSignal,
+  ): Promise<Arrival | { why: string }> {
     const { boundTo, type } = probe.from.port;
     const name = titleOf(probe.from.port);
     if (type === 'localnet') return { why: 'the packet comes from outside the lab' };
-    const from = seen.running.find(({ node }) => node === boundTo?.node);
+    const from = labState.running.find(({ node }) => node === boundTo?.node);
     if (from === undefined) return { why: `${name} is not on a running node` };
     if ('missing' in probe.next) return { why: `${name} would not find the MAC address of the next hop` };
     if (probe.next.isGuessed) return { why: `the MAC address of ${probe.destination} is not known` };
-    const posts = postsOf(seen.network, probe, hops, seen.running);
-    return sendPacket(this.parts.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
+    const posts = postsOf(labState.network, probe, hops, labState.running);
+    return sendPacket(this.dependencies.engine, { probe, nextMac: probe.next.mac, from }, posts, signal);
   }
 
   /**
-   * Runs a program of OVN against a server, by default the one that the network is read from, whether it leads or not.
+   * Runs one of OVN's programs against a Southbound server, by default the one that the network is read from, whether
+   * it is the leader or not.
    */
-  async #askSouthbound(
-    { network, running }: Seen,
+  async #querySouthbound(
+    { network, running }: LabState,
     program: string,
-    rest: readonly string[],
+    args: readonly string[],
     signal: AbortSignal,
     node = network.southbound.node,
   ) {
     const { answers, socket } = network.southbound;
-    const on = running.find((one) => one.node === node);
-    if (!answers || on === undefined)
+    const serverNode = running.find((one) => one.node === node);
+    if (!answers || serverNode === undefined)
       throw new LabError('source/silent', 'The Southbound does not respond, or has no quorum.', {
         fix: 'Repair the lab first.',
       });
-    const words = [program, `--db=unix:${socket}`, '--no-leader-only', ...rest];
-    const timeout = limits.command * (on.timeoutFactor ?? 1);
-    const { exitCode, stdout, stderr, timedOut, outOfMemory } = await this.parts.engine.exec(on.id, words, {
-      timeout,
-      signal,
-    });
+    const argv = [program, `--db=unix:${socket}`, '--no-leader-only', ...args];
+    const timeoutMs = timeoutsMs.command * (serverNode.timeoutFactor ?? 1);
+    const { exitCode, stdout, stderr, timedOut, outOfMemory } = await this.dependencies.engine.exec(
+      serverNode.id,
+      argv,
+      {
+        timeout: timeoutMs,
+        signal,
+      },
+    );
     if (timedOut)
-      throw new LabError('command/timeout', `${program} on ${on.node} did not finish within ${timeout / 1000} s.`);
-    if (outOfMemory) throw outOfMemoryError(program, on, exitCode, stderr);
+      throw new LabError(
+        'command/timeout',
+        `${program} on ${serverNode.node} did not finish within ${timeoutMs / 1000} s.`,
+      );
+    if (outOfMemory) throw outOfMemoryError(program, serverNode, exitCode, stderr);
     if (exitCode !== 0)
-      throw new LabError('command/failed', `${program} on ${on.node} ended with exit code ${exitCode}.`, {
+      throw new LabError('command/failed', `${program} on ${serverNode.node} ended with exit code ${exitCode}.`, {
         detail: stderr,
       });
-    return { command: shellLine(words), node: on.node, stdout, stderr };
+    return { command: shellLine(argv), node: serverNode.node, stdout, stderr };
   }
 }
 
-/** Another server of the Southbound whose Raft log is as far as that of the first. */
-function secondServer({ view, network }: Seen): string | undefined {
+/**
+ * Finds another server of the Southbound whose Raft log is as far as that of the server that the network is read from.
+ */
+function findSecondServer({ view, network }: LabState): string | undefined {
   const servers = view.databases.find(({ id }) => id === 'sb')?.replicas.filter((one) => one.answers && one.connected);
   const first = servers?.find(({ node }) => node === network.southbound.node);
   return servers?.find((one) => one !== first && one.index !== null && one.index === first?.index)?.node;
 }
 
 /**
- * Reads the output of `ovn-sbctl lflow-list`, e.g. `Datapath: "ls0" (f3217ed9-…)  Pipeline: ingress` and then
- * `  table=12(ls_out_apply_port_sec), priority=0    , match=(1), action=(output;)`.
+ * Parses the output of `ovn-sbctl lflow-list`, e.g. `Datapath: "ls0" (f3217ed9-…) Pipeline: ingress` and then
+ * `table=12(ls_out_apply_port_sec), priority=0, match=(1), action=(output;)`.
  */
-function readLogicalFlows(output: string): readonly LogicalFlow[] {
+function parseLogicalFlows(output: string): readonly LogicalFlow[] {
   let pipeline: LogicalFlow['pipeline'] = 'ingress';
   // The match of an ACL can have several lines.
   return output.split(/\n(?= {2}table=|Datapath: )/).flatMap((entry) => {

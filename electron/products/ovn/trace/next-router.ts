@@ -8,8 +8,9 @@ import type { Packet } from './probe.ts';
 import type { Passage } from './trace-output.ts';
 
 /**
- * The other router that would answer if this one asks for the MAC address of its next hop, e.g. for a floating address
- * of another project.
+ * Finds the other router that would reply if the router of this passage sent an ARP request for its next hop, e.g. for
+ * a floating address of another project. Returns it as `next`, with the first router's port as `own` and the switch
+ * port between them as `link`. Returns null if there is none.
  */
 export function answeringRouter(network: LogicalNetwork, ports: Ports, passage: Passage, destination: string) {
   const { out, address } = routedTo(passage, destination);
@@ -22,30 +23,34 @@ export function answeringRouter(network: LogicalNetwork, ports: Ports, passage: 
   return next === undefined ? null : { own, link, next };
 }
 
-/** How a packet goes on from the last passage, once that router has its answer. */
+/**
+ * How a traced packet continues from the last passage, once that router has learnt the MAC address of the next router.
+ */
 export interface Onward {
-  /** The last passage, up to its output. */
+  /** The last passage, completed up to its output. */
   readonly passage: Passage;
   readonly packet: Packet;
-  /** The port by which it enters the switch between the routers, and the MAC address of the second. */
+  /**
+   * The port by which the packet enters the switch between the routers. `mac` is the MAC address of the second router.
+   */
   readonly inPort: string;
   readonly mac: string;
   readonly note: string;
 }
 
 /**
- * ovn-trace ends at the question, before source NAT. Null if no router answers, or if the packet's addresses have
- * changed on its way so far.
+ * Continues a trace to the next router. ovn-trace stops at the ARP request, before source NAT, so that is applied here.
+ * Returns null if no router would reply, or if the packet's addresses have already been translated.
  */
 export function toNextRouter(network: LogicalNetwork, packet: Packet, passages: readonly Passage[]): Onward | null {
   const last = passages.at(-1);
-  const found = last && answeringRouter(network, portsByName(network), last, packet.destination);
+  const nextHop = last && answeringRouter(network, portsByName(network), last, packet.destination);
   const isTranslated = passages.some(({ flows }) =>
     flows.some(({ actions }) => /^ct_([sd]nat|lb)\w*\(/m.test(actions)),
   );
-  if (!last || !found || isTranslated) return null;
-  const { own, link, next } = found;
-  const rule = sourceRule(own.owner, packet.source);
+  if (!last || !nextHop || isTranslated) return null;
+  const { own, link, next } = nextHop;
+  const rule = findSnatRule(own.owner, packet.source);
   const nat = rule && {
     stage: 'lr_out_snat',
     priority: 0,
@@ -62,10 +67,10 @@ export function toNextRouter(network: LogicalNetwork, packet: Packet, passages: 
   };
 }
 
-/** The longest prefix wins (ovn-northd(8), "Egress Table: SNAT"). */
-function sourceRule({ nat }: LogicalRouter, source: string) {
-  const lengthOf = (cidr: string) => Number(cidr.split('/')[1] ?? 128);
+/** Finds the source NAT rule for an address. The longest prefix wins (ovn-northd(8), "Egress Table: SNAT"). */
+function findSnatRule({ nat }: LogicalRouter, source: string) {
+  const getPrefixLength = (cidr: string) => Number(cidr.split('/')[1] ?? 128);
   return nat
     .filter(({ type, logicalIp }) => type !== 'dnat' && contains(logicalIp, source))
-    .toSorted((a, b) => lengthOf(b.logicalIp) - lengthOf(a.logicalIp))[0];
+    .toSorted((a, b) => getPrefixLength(b.logicalIp) - getPrefixLength(a.logicalIp))[0];
 }

@@ -4,26 +4,29 @@
  * addresses nor a server for them. Perl is in every Debian.
  */
 
-/** The exit codes of these commands, apart from 0. */
+/** The exit codes of these commands, other than 0. */
 export const exits = { nothingCame: 10, noInterface: 11 } as const;
 
-/** Where a frame is sent or awaited: at the interface of a logical port, or at one that has an address. */
+/** Where a frame is sent or awaited: at the interface of a logical port, or at the interface that has an address. */
 export type Spot = { readonly port: string } | { readonly address: string };
 
-const open = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
+const openSocketProgram = `my ($device, $hex, @rest) = @ARGV; my $bytes = pack "H*", $hex; $| = 1;
 open my $file, "<", "/sys/class/net/$device/ifindex" or die "$device: $!\\n";
 socket my $socket, 17, 3, 0 or die "packet socket: $!\\n";
 bind $socket, pack "S n i x12", 17, 3, scalar <$file> or die "$device: $!\\n";`;
 
-/** Open vSwitch drops the first packets into a tunnel while it looks up the other end, so the frame is repeated. */
-const send = `${open}
+/**
+ * The Perl program that sends a frame. It repeats the frame, because Open vSwitch drops the first packets into a tunnel
+ * while it resolves the other end.
+ */
+const sendProgram = `${openSocketProgram}
 for (1 .. $rest[0]) { send $socket, $bytes, 0 or die "$device: $!\\n"; select undef, undef, undef, 0.1 }`;
 
 /**
- * Type 3 is a frame for another MAC address, and 4 one that the node itself sends. After the end of its input, it waits
- * a little longer for frames on their way.
+ * The Perl program that waits for a frame. It ignores packet types 3 (for another MAC address) and 4 (sent by the node
+ * itself). After the end of its input, it waits a little longer for frames in flight.
  */
-const wait = `${open}
+const waitProgram = `${openSocketProgram}
 print "ready\\n"; my ($all, $limit) = ("", undef); vec($all, $_, 1) = 1 for 0, fileno $socket;
 while (select my $ready = $all, undef, undef, $limit) {
   if (vec $ready, 0, 1) { vec($all, 0, 1) = 0; $limit = 0.3; alarm 2; $SIG{ALRM} = sub { exit ${exits.nothingCame} } }
@@ -34,10 +37,11 @@ while (select my $ready = $all, undef, undef, $limit) {
 exit ${exits.nothingCame}`;
 
 /**
- * Runs the program if the namespace $1 (- for the node's own) lists a device for the words of `ip` that follow, in a
- * line that matches $line.
+ * Shell functions that find a device and run the Perl program on it. `try` runs `ip` with its remaining arguments in
+ * the namespace $1 (- for the node's own), and uses the device in the line that matches $line. `anywhere` tries every
+ * namespace.
  */
-const tryIn = `try() {
+const deviceLookupFunctions = `try() {
   if [ "$1" = - ]; then inside=; else inside="ip netns exec $1"; fi; shift
   device=$($inside ip -o "$@" 2>/dev/null | grep -e "$line" | awk -F '[:@ ]+' '{ print $2; exit }')
   [ -z "$device" ] || exec $inside perl -e "$program" -- "$device" $words
@@ -46,10 +50,10 @@ anywhere() { for space in - $(ls /run/netns 2>/dev/null); do try "$space" "$@"; 
 key=$1 program=$2 line=; shift 2; words=$*`;
 
 /**
- * A workload is an internal port, which may have moved into a namespace, or the other end of a veth pair:
- * `7: a@if6: … link-netns vm1`.
+ * The script that finds the interface of a logical port. A workload is an internal port, which may have moved into a
+ * namespace, or the other end of a veth pair: `7: a@if6: … link-netns vm1`.
  */
-const atPort = `found=$(ovs-vsctl --timeout=10 --bare --columns=name find interface "external_ids:iface-id=$key")
+const findPortInterfaceScript = `found=$(ovs-vsctl --timeout=10 --bare --columns=name find interface "external_ids:iface-id=$key")
 name=\${found%%[[:space:]]*}
 [ -n "$name" ] || exit ${exits.noInterface}
 pair=$(ip -o link show dev "$name" type veth 2>/dev/null || true)
@@ -59,19 +63,29 @@ case $pair in
 *) [ "$(ovs-vsctl --timeout=10 get interface "$name" type)" != internal ] || anywhere link show dev "$name" ;;
 esac`;
 
-function onInterface(spot: Spot, program: string, words: readonly string[]): readonly string[] {
+function onInterface(selector: Spot, program: string, args: readonly string[]): readonly string[] {
   const [find, key] =
-    'port' in spot ? [atPort, JSON.stringify(spot.port)] : ['anywhere address show to "$key"', spot.address];
-  return ['sh', '-ec', [tryIn, find, `exit ${exits.noInterface}`].join('\n'), 'sh', key, program, ...words];
+    'port' in selector
+      ? [findPortInterfaceScript, JSON.stringify(selector.port)]
+      : ['anywhere address show to "$key"', selector.address];
+  return [
+    'sh',
+    '-ec',
+    [deviceLookupFunctions, find, `exit ${exits.noInterface}`].join('\n'),
+    'sh',
+    key,
+    program,
+    ...args,
+  ];
 }
 
-/** Sends a frame ten times per second. */
-export const sendCommand = (spot: Spot, frame: Buffer, times: number): readonly string[] =>
-  onInterface(spot, send, [frame.toString('hex'), String(times)]);
+/** Returns the arguments of a command that sends a frame `times` times, ten times per second. */
+export const sendCommand = (selector: Spot, frame: Buffer, times: number): readonly string[] =>
+  onInterface(selector, sendProgram, [frame.toString('hex'), String(times)]);
 
 /**
- * Bytes that tell a packet from all others. Their offset in the frame matters: an ICMP error quotes the packet, and so
- * has them further back.
+ * Bytes that distinguish a packet from all others. Their offset in the frame matters: an ICMP error quotes the packet,
+ * and so has them further back.
  */
 export interface Marker {
   readonly bytes: Buffer;
@@ -79,8 +93,8 @@ export interface Marker {
 }
 
 /**
- * Prints `ready`, and ends with 0 as soon as a frame with this marker arrives. The end of its input tells it to give
- * up.
+ * Returns the arguments of a command that prints `ready`, and exits with 0 as soon as a frame with this marker arrives.
+ * Closing its input tells it to stop waiting.
  */
-export const awaitCommand = (spot: Spot, { bytes, offset }: Marker): readonly string[] =>
-  onInterface(spot, wait, [bytes.toString('hex'), String(offset)]);
+export const awaitCommand = (selector: Spot, { bytes, offset }: Marker): readonly string[] =>
+  onInterface(selector, waitProgram, [bytes.toString('hex'), String(offset)]);

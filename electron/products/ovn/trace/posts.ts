@@ -7,9 +7,9 @@ import type { Probe } from './probe.ts';
 import type { Post } from './send-packet.ts';
 
 /**
- * Where to wait for a real packet: at every workload that has its address, or one that a NAT rule or load balancer may
- * give it. They are found without the trace, so that a wrong trace is noticed. An address outside OVN is awaited on any
- * node that has it.
+ * Lists where to wait for a real test packet: at every workload that has its destination address, or an address that a
+ * NAT rule or load balancer may translate it to. These are found independently of the trace, so that a wrong trace is
+ * noticed. An address outside OVN is awaited on any node that has it.
  */
 export function postsOf(
   network: LogicalNetwork,
@@ -18,26 +18,26 @@ export function postsOf(
   running: readonly FoundNode[],
 ): readonly Post[] {
   const { destination, from, to, protocol } = probe;
-  const isIt = (address: string) => contains(address, destination);
+  const isDestination = (address: string) => contains(address, destination);
   const translated = [
     ...network.routers
-      .flatMap(({ nat }) => nat.filter(({ type, externalIp }) => type !== 'snat' && isIt(externalIp)))
+      .flatMap(({ nat }) => nat.filter(({ type, externalIp }) => type !== 'snat' && isDestination(externalIp)))
       .map(({ logicalIp }) => logicalIp),
     ...network.loadBalancers
-      .flatMap(({ vips }) => vips.filter(({ vip }) => isIt(endpointOf(vip).address)))
+      .flatMap(({ vips }) => vips.filter(({ vip }) => isDestination(endpointOf(vip).address)))
       .flatMap(({ backends }) => backends.map((backend) => endpointOf(backend).address)),
   ];
-  const isAnswered =
+  const isRepliedByRouter =
     protocol === 'icmp' &&
     (to?.kind === 'router' || (hops.at(-1)?.kind === 'router' && hops.at(-1)?.state === 'passed'));
   const workloads = [...portsByName(network).values()].flatMap((one) => (one.kind === 'switch' ? [one.port] : []));
-  const wanted = workloads.filter(
+  const receivers = workloads.filter(
     ({ name, ips }) =>
-      (isAnswered && name === from.port.name) ||
+      (isRepliedByRouter && name === from.port.name) ||
       ips.some((ip) => [destination, ...translated].some((one) => contains(one, ip))),
   );
-  if (wanted.length === 0) return running.map((node) => ({ node, spot: { address: destination } }));
-  return wanted.flatMap(({ name, boundTo }) =>
+  if (receivers.length === 0) return running.map((node) => ({ node, spot: { address: destination } }));
+  return receivers.flatMap(({ name, boundTo }) =>
     running.filter(({ node }) => node === boundTo?.node).map((node) => ({ node, spot: { port: name } })),
   );
 }

@@ -16,7 +16,7 @@ import {
   type Sender,
 } from './ends.ts';
 
-/** The headers of a packet, apart from the MAC address of its next hop. */
+/** The headers of a traced packet, apart from the MAC address of its next hop. */
 export interface Packet {
   readonly protocol: TraceInput['protocol'];
   readonly sourceMac: string;
@@ -24,59 +24,62 @@ export interface Packet {
   readonly sourcePort: number;
   readonly destination: string;
   readonly port: number | null;
-  /** It is the reply to a ping, a SYN-ACK, or UDP that goes back. */
+  /** Set for a reply: an echo reply, a SYN-ACK, or UDP in the return direction. */
   readonly isAnswer?: true;
 }
 
-/** The packet that a workload would send. */
+/** The packet that a workload would send, with its sending port and next hop. */
 export interface Probe extends Packet {
   readonly from: Sender;
-  /** The port that has the destination address, if any has. */
+  /** The port that has the destination address, or null if none has. */
   readonly to: OwnedPort | null;
   /**
-   * The MAC address of the next hop, or why a workload would not find one. `isGuessed`: no port has the destination,
-   * but a host that OVN does not know can have it.
+   * The MAC address of the next hop, or why a workload would not find one. `isGuessed` means that no port has the
+   * destination, but a host that OVN does not know may have it.
    */
   readonly next: { readonly mac: string; readonly isGuessed?: true } | { readonly missing: string };
 }
 
-/** Locally administered addresses for hosts that OVN does not know. */
-const strangers = { sender: '02:00:00:ff:ff:01', receiver: '02:00:00:ff:ff:02' } as const;
+/** Locally administered MAC addresses for hosts that OVN does not know. */
+const unknownHostMacs = { sender: '02:00:00:ff:ff:01', receiver: '02:00:00:ff:ff:02' } as const;
 
-/** RFC 2131, 4.1. */
+/** The UDP ports of DHCP (RFC 2131, 4.1). */
 const dhcp = { server: 67, client: 68 } as const;
 
 /** Whether a packet is for a DHCP server. */
 export const asksDhcp = ({ protocol, port }: Pick<Packet, 'protocol' | 'port'>): boolean =>
   protocol === 'udp' && port === dhcp.server;
 
-/** @throws LabError 'input/*' if there is no such port, or the addresses or the port number do not fit */
-export function probeOf(network: LogicalNetwork, asked: TraceInput): Probe {
-  const { protocol, port = null } = asked;
+/**
+ * Builds the packet to trace from the user's input, by resolving its ports, addresses and next hop.
+ * @throws LabError 'input/*' if there is no such port, or the addresses or the port number do not fit
+ */
+export function probeOf(network: LogicalNetwork, input: TraceInput): Probe {
+  const { protocol, port = null } = input;
   if ((protocol === 'icmp') !== (port === null))
     throw invalid('port', port === null ? `${protocol.toUpperCase()} needs a port.` : 'A ping has no port.');
   const ports = portsByName(network);
-  const from = senderOf(network, ports, asked);
-  const named = portNamed(ports, 'to', asked.to);
-  if (named === undefined && !isAddress(asked.to)) throw unknownPort('to', asked.to);
-  const targets = named === undefined ? [asked.to] : ipsOf(named);
-  if (targets.length === 0) throw invalid('to', `${asked.to} has no IP address.`, 'Give the address to send to.');
+  const from = senderOf(network, ports, input);
+  const named = portNamed(ports, 'to', input.to);
+  if (named === undefined && !isAddress(input.to)) throw unknownPort('to', input.to);
+  const targets = named === undefined ? [input.to] : ipsOf(named);
+  if (targets.length === 0) throw invalid('to', `${input.to} has no IP address.`, 'Give the address to send to.');
   const isDhcp = asksDhcp({ protocol, port });
-  const sources = sourcesOf(network, ports, from, asked, isDhcp);
+  const sources = listSourceAddresses(network, ports, from, input, isDhcp);
   const pairs = targets.flatMap((to) =>
     sources.filter((one) => isIpv6(one) === isIpv6(to)).map((one) => [one, to] as const),
   );
   const [source, destination] = pairs.find(([one]) => !isIpv6(one)) ?? pairs[0] ?? [];
   const title = titleOf(from.port);
   if (source === undefined || destination === undefined)
-    throw invalid('to', `${title} and ${asked.to} have no addresses of the same IP version.`);
+    throw invalid('to', `${title} and ${input.to} have no addresses of the same IP version.`);
   if (contains(source, destination)) throw invalid('to', `${destination} is the address of ${title} itself.`);
   const owners = [...ports.values()].filter((one) => ipsOf(one).some((ip) => contains(ip, destination)));
   return {
     from,
     to: named ?? owners.find(({ owner }) => owner === from.owner) ?? (owners.length === 1 ? (owners[0] ?? null) : null),
     protocol,
-    sourceMac: from.port.mac ?? strangers.sender,
+    sourceMac: from.port.mac ?? unknownHostMacs.sender,
     source,
     sourcePort: isDhcp ? dhcp.client : randomInt(32_768, 61_000),
     destination,
@@ -85,31 +88,31 @@ export function probeOf(network: LogicalNetwork, asked: TraceInput): Probe {
   };
 }
 
-function sourcesOf(
+function listSourceAddresses(
   network: LogicalNetwork,
   ports: Ports,
   from: Sender,
-  asked: TraceInput,
+  input: TraceInput,
   isDhcp: boolean,
 ): readonly string[] {
-  if (asked.source !== undefined && !isAddress(asked.source))
-    throw invalid('source', `"${asked.source}" is no IP address.`);
-  if (asked.source !== undefined) return [asked.source];
-  // A client that asks everybody has no address yet.
-  if (isDhcp && asked.to === '255.255.255.255') return ['0.0.0.0'];
-  if (isAddress(asked.from) && !ports.has(asked.from)) return [asked.from];
+  if (input.source !== undefined && !isAddress(input.source))
+    throw invalid('source', `"${input.source}" is no IP address.`);
+  if (input.source !== undefined) return [input.source];
+  // A DHCP client that broadcasts has no address yet.
+  if (isDhcp && input.to === '255.255.255.255') return ['0.0.0.0'];
+  if (isAddress(input.from) && !ports.has(input.from)) return [input.from];
   if (from.port.ips.length > 0) return from.port.ips;
-  const free = freeAddress(network, ports, from.owner, asked.to);
+  const free = freeAddress(network, ports, from.owner, input.to);
   if (free !== null) return [free];
   throw invalid('from', `${titleOf(from.port)} has no IP address to send from.`, 'Give one with `--source`.');
 }
 
 /**
- * The MAC address of a packet for all ports of a switch, or for a group (RFC 1112, 6.4; RFC 2464, 7). Null if it is for
- * one.
+ * Returns the MAC address of a broadcast or multicast packet (RFC 1112, 6.4; RFC 2464, 7), or null for a unicast
+ * address.
  */
-export function groupMac(on: LogicalSwitch, address: string): string | null {
-  if (address === '255.255.255.255' || on.subnets.some((one) => isBroadcastOf(one, address)))
+export function groupMac(logicalSwitch: LogicalSwitch, address: string): string | null {
+  if (address === '255.255.255.255' || logicalSwitch.subnets.some((one) => isBroadcastOf(one, address)))
     return 'ff:ff:ff:ff:ff:ff';
   if (!isMulticast(address)) return null;
   const bytes = bytesOf(address);
@@ -119,28 +122,35 @@ export function groupMac(on: LogicalSwitch, address: string): string | null {
   return mac.map((byte) => byte.toString(16).padStart(2, '0')).join(':');
 }
 
-/** What ARP or neighbour discovery would find: the destination itself if it is on the switch, otherwise a router. */
+/**
+ * Returns what ARP or neighbour discovery would find: the destination itself if it is on the switch, otherwise a
+ * router.
+ */
 export function nextHop(
   network: LogicalNetwork,
   ports: Ports,
-  { owner: on, port: own }: Sender,
+  { owner: logicalSwitch, port: sendingPort }: Sender,
   { source, destination }: Pick<Packet, 'source' | 'destination'>,
 ): Probe['next'] {
-  const isIt = (address: string) => contains(address, destination);
-  const direct = groupMac(on, destination) ?? on.ports.find(({ ips, mac }) => mac !== null && ips.some(isIt))?.mac;
+  const isDestination = (address: string) => contains(address, destination);
+  const direct =
+    groupMac(logicalSwitch, destination) ??
+    logicalSwitch.ports.find(({ ips, mac }) => mac !== null && ips.some(isDestination))?.mac;
   if (direct !== undefined && direct !== null) return { mac: direct };
-  const routers = routersOn(ports, on);
-  const answering = routers.find((one) => [...ipsOf(one), ...virtualAddresses(network, one.owner)].some(isIt));
+  const routers = routersOn(ports, logicalSwitch);
+  const answering = routers.find((one) => [...ipsOf(one), ...virtualAddresses(network, one.owner)].some(isDestination));
   const gateway = routers.find(({ port }) => port.networks.some((cidr) => contains(cidr, source))) ?? routers[0];
-  const isOnLink = on.subnets.some((subnet) => contains(subnet, source) && isIt(subnet));
+  const isOnLink = logicalSwitch.subnets.some((subnet) => contains(subnet, source) && isDestination(subnet));
   const router = answering ?? (isOnLink ? undefined : gateway);
   if (router !== undefined) return { mac: router.port.mac };
-  if (on.ports.some((one) => one !== own && one.addresses.includes('unknown')))
-    return { mac: strangers.receiver, isGuessed: true };
-  return { missing: `No port of ${titleOf(on)} has ${destination}${isOnLink ? '' : ', and it has no router'}` };
+  if (logicalSwitch.ports.some((one) => one !== sendingPort && one.addresses.includes('unknown')))
+    return { mac: unknownHostMacs.receiver, isGuessed: true };
+  return {
+    missing: `No port of ${titleOf(logicalSwitch)} has ${destination}${isOnLink ? '' : ', and it has no router'}`,
+  };
 }
 
-/** The packet as the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
+/** Formats a packet as the microflow, the last argument of ovn-trace(8). Strings in OVN's expressions are JSON. */
 export function microflowOf(probe: Packet, inPort: string, nextMac: string): string {
   const { protocol, source, destination, isAnswer } = probe;
   const version = isIpv6(source) ? 6 : 4;

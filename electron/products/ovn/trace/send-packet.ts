@@ -6,17 +6,20 @@ import { bytesOf, isIpv6 } from '../../../lib/ip.ts';
 import { awaitCommand, exits, sendCommand, type Marker, type Spot } from './packet-commands.ts';
 import type { Probe, Packet } from './probe.ts';
 
-/** Milliseconds for a command to start, and to end. */
-const limit = 20_000;
+/** How long a command may take to start, and again to exit. */
+const commandTimeoutMs = 20_000;
 const repeats = 15;
 
-/** A place where the packet may arrive. */
+/** An interface on a node at which the packet may arrive. */
 export interface Post {
   readonly node: FoundNode;
   readonly spot: Spot;
 }
 
-/** `no-sender`, `no-post`: the node has no such interface, so nothing was sent. */
+/**
+ * What became of a real packet. With `no-sender` or `no-post`, the sending or receiving node has no such interface, so
+ * nothing was sent.
+ */
 export type Arrival = { readonly at: Post } | 'lost' | 'no-sender' | 'no-post';
 
 type Nodes = Pick<Engine, 'exec' | 'attach'>;
@@ -25,54 +28,61 @@ const be16 = (value: number) => [value >> 8, value & 0xff];
 const macBytes = (mac: string) => mac.split(':').map((part) => parseInt(part, 16));
 
 /**
- * Sends a real packet from the interface of a workload, and waits for it at several places.
+ * Sends a real packet from the interface of a workload, and waits for it at several capture points.
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function sendPacket(
   engine: Nodes,
   packet: { readonly probe: Probe; readonly nextMac: string; readonly from: FoundNode },
-  posts: readonly Post[],
+  capturePoints: readonly Post[],
   cancel: AbortSignal,
 ): Promise<Arrival> {
   const { probe, nextMac, from } = packet;
   const bytes = randomBytes(4);
-  const frame = frameOf(probe, nextMac, [...bytes]);
+  const frame = buildFrame(probe, nextMac, [...bytes]);
   const marker = { bytes, offset: frame.lastIndexOf(bytes) };
-  const timeout = limit * (from.timeoutFactor ?? 1);
+  const timeoutMs = commandTimeoutMs * (from.timeoutFactor ?? 1);
   const done = new AbortController();
   const signal = AbortSignal.any([cancel, done.signal]);
   try {
-    const opened = await Promise.all(posts.map((post) => openPost(engine, post, marker, timeout, signal)));
-    const open = opened.filter((post) => post !== null);
-    if (open.length === 0) return 'no-post';
+    const opened = await Promise.all(
+      capturePoints.map((post) => startCapture(engine, post, marker, timeoutMs, signal)),
+    );
+    const captures = opened.filter((post) => post !== null);
+    if (captures.length === 0) return 'no-post';
     const command = sendCommand({ port: probe.from.port.name }, frame, repeats);
-    const sent = engine.exec(from.id, command, { timeout, signal }).then(async (result): Promise<Arrival> => {
-      if (result.exitCode === exits.noInterface) return 'no-sender';
-      if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
-      for (const post of open) post.giveUp();
-      const came = await Promise.all(open.map(({ arrival }) => arrival));
-      return came.find((one) => one !== null) ?? 'lost';
-    });
-    return await Promise.race([sent, ...open.map(async ({ arrival }) => (await arrival) ?? sent)]);
+    const sent = engine
+      .exec(from.id, command, { timeout: timeoutMs, signal })
+      .then(async (result): Promise<Arrival> => {
+        if (result.exitCode === exits.noInterface) return 'no-sender';
+        if (result.exitCode !== 0) throw failure(`${from.node} could not send the packet.`, result.stderr);
+        for (const post of captures) post.giveUp();
+        const arrivals = await Promise.all(captures.map(({ arrival }) => arrival));
+        return arrivals.find((one) => one !== null) ?? 'lost';
+      });
+    return await Promise.race([sent, ...captures.map(async ({ arrival }) => (await arrival) ?? sent)]);
   } finally {
     done.abort();
   }
 }
 
-interface OpenPost {
-  /** Null if nothing came. */
+interface ActiveCapture {
+  /** Resolves to where the packet arrived, or to null if it did not. */
   readonly arrival: Promise<{ readonly at: Post } | null>;
   giveUp(): void;
 }
 
-/** Resolves when the node waits for the packet; with null if it has no such interface. */
-async function openPost(
+/**
+ * Starts waiting for the packet at a capture point. Resolves once the node is listening, or to null if it has no such
+ * interface.
+ */
+async function startCapture(
   engine: Nodes,
   post: Post,
   marker: Marker,
-  timeout: number,
+  timeoutMs: number,
   signal: AbortSignal,
-): Promise<OpenPost | null> {
+): Promise<ActiveCapture | null> {
   const { node } = post;
   const command = await engine.attach(node.id, awaitCommand(post.spot, marker), { tty: false });
   let printed = '';
@@ -83,11 +93,11 @@ async function openPost(
       command.endInput();
       reject(error);
     };
-    const late = new LabError(
+    const timeoutError = new LabError(
       'command/timeout',
-      `${node.node} did not say within ${(2 * timeout) / 1000} s whether the packet arrived.`,
+      `${node.node} did not say within ${(2 * timeoutMs) / 1000} s whether the packet arrived.`,
     );
-    const timer = setTimeout(() => stop(late), 2 * timeout).unref();
+    const timer = setTimeout(() => stop(timeoutError), 2 * timeoutMs).unref();
     const cancel = () => stop(new LabError('cancelled', 'Cancelled.'));
     if (signal.aborted) cancel();
     signal.addEventListener('abort', cancel, { once: true });
@@ -99,7 +109,7 @@ async function openPost(
   });
   if ((await Promise.race([ready, ended])) === exits.noInterface) return null;
   const arrival = ended.then((code) => (code === 0 ? { at: post } : null));
-  // Nobody asks any more once another post has failed.
+  // Avoid an unhandled rejection: nothing awaits this promise once another capture point has failed.
   arrival.catch(() => undefined);
   return { arrival, giveUp: () => command.endInput() };
 }
@@ -107,16 +117,16 @@ async function openPost(
 const failure = (message: string, detail: string) => new LabError('command/failed', message, { detail });
 
 /**
- * The Ethernet frame of a ping, a TCP SYN or a UDP datagram. Its checksums must be right, because connection tracking
- * drops it otherwise.
+ * Builds the Ethernet frame of a ping, a TCP SYN or a UDP datagram. Its checksums must be right, because connection
+ * tracking drops it otherwise.
  * @param marker four bytes that no NAT changes: the sequence number of the SYN, or the data
  */
-function frameOf(packet: Packet, nextMac: string, marker: readonly number[]): Buffer {
+function buildFrame(packet: Packet, nextMac: string, marker: readonly number[]): Buffer {
   const isV6 = isIpv6(packet.source);
   const addresses = [...bytesOf(packet.source), ...bytesOf(packet.destination)];
   const ports = [...be16(packet.sourcePort), ...be16(packet.port ?? 0)];
-  // The number of the protocol, its header with the data, and the place of its checksum.
-  const [number, body, sumAt] = (
+  // The IP protocol number, the transport header with its data, and the offset of its checksum.
+  const [number, body, checksumOffset] = (
     {
       icmp: [isV6 ? 58 : 1, [isV6 ? 128 : 8, 0, 0, 0, ...be16(packet.sourcePort), 0, 1, ...marker], 2],
       tcp: [6, [...ports, ...marker, 0, 0, 0, 0, 0x50, 0x02, 0xfa, 0xf0, 0, 0, 0, 0], 16],
@@ -124,7 +134,7 @@ function frameOf(packet: Packet, nextMac: string, marker: readonly number[]): Bu
     } as const
   )[packet.protocol];
   const pseudoHeader = number === 1 ? [] : [...addresses, 0, number, ...be16(body.length)];
-  const transport = body.toSpliced(sumAt, 2, ...checksum([...pseudoHeader, ...body]));
+  const transport = body.toSpliced(checksumOffset, 2, ...checksum([...pseudoHeader, ...body]));
   const v4 = [0x45, 0, ...be16(20 + body.length), 0, 0, 0x40, 0, 64, number, 0, 0, ...addresses];
   const header = isV6
     ? [0x86, 0xdd, 0x60, 0, 0, 0, ...be16(body.length), number, 64, ...addresses]
@@ -132,7 +142,9 @@ function frameOf(packet: Packet, nextMac: string, marker: readonly number[]): Bu
   return Buffer.from([...macBytes(nextMac), ...macBytes(packet.sourceMac), ...header, ...transport]);
 }
 
-/** RFC 1071, for an even number of bytes. It is never zero, which means "none" in UDP. */
+/**
+ * Computes the Internet checksum (RFC 1071) of an even number of bytes. It is never zero, which means "none" in UDP.
+ */
 function checksum(bytes: readonly number[]): number[] {
   const sum = bytes.reduce((total, byte, index) => total + (index % 2 === 0 ? byte << 8 : byte), 0);
   return be16(0xffff - (sum % 0xffff));

@@ -4,14 +4,14 @@ import { contains, endpointOf } from '../../../lib/ip.ts';
 import type { Packet } from './probe.ts';
 import type { Arrival } from './send-packet.ts';
 
-/** A packet that was not sent. */
+/** Builds the result for a real packet that was not sent, with the reason. */
 export const notSent = (why: string): SentPacket => ({
   arrived: null,
   agrees: null,
   text: `Nothing was sent: ${why}.`,
 });
 
-/** Compares what became of the real packet with the trace. */
+/** Describes what became of a real test packet, and whether that agrees with the hops that the trace predicted. */
 export function sentWords(
   network: LogicalNetwork,
   hops: readonly Hop[],
@@ -26,34 +26,36 @@ export function sentWords(
   const arrived = arrival !== 'lost';
   const delivered = hops.every(({ state }) => state === 'passed');
   const agrees = arrived === delivered;
-  const isOpen = hops.some(({ state }) => state === 'unknown');
-  // Any other packet that comes to its sender was sent there by NAT or a load balancer.
+  const isUndecided = hops.some(({ state }) => state === 'unknown');
+  // If a ping comes back to its sender, it was replied to. Any other packet that reaches its sender was sent there by
+  // NAT or a load balancer.
   const pinger = protocol === 'icmp' && !(delivered && last?.kind === 'port') ? first?.id : undefined;
   const spot = arrival !== 'lost' && 'port' in arrival.at.spot ? arrival.at.spot.port : null;
   const port = network.switches.flatMap(({ ports }) => ports).find(({ name }) => name === spot);
-  const what = arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${whereTo(arrival, port, pinger)}`;
-  if (isOpen) return { arrived, agrees: null, text: `${what}.` };
+  const outcome =
+    arrival === 'lost' ? 'A real packet did not arrive' : `A real packet ${describeArrival(arrival, port, pinger)}`;
+  if (isUndecided) return { arrived, agrees: null, text: `${outcome}.` };
   const matched = new Set(hops.flatMap((hop) => hop.matched));
-  const choices = network.loadBalancers
+  const backendAddresses = network.loadBalancers
     .flatMap(({ id, vips }) => (matched.has(id) ? vips : []))
     .flatMap(({ backends }) => (backends.length > 1 ? backends.map((one) => endpointOf(one).address) : []));
   if (delivered && port !== undefined && port.id !== (last?.kind === 'port' ? last.id : pinger)) {
     const { ips } = port;
-    return choices.some((one) => ips.some((ip) => contains(one, ip)))
-      ? { arrived, agrees: true, text: `${what}, another backend of the load balancer.` }
-      : { arrived, agrees: false, text: `${what}, although the trace delivers it to ${last?.name}.` };
+    return backendAddresses.some((one) => ips.some((ip) => contains(one, ip)))
+      ? { arrived, agrees: true, text: `${outcome}, another backend of the load balancer.` }
+      : { arrived, agrees: false, text: `${outcome}, although the trace delivers it to ${last?.name}.` };
   }
-  if (agrees) return { arrived, agrees, text: `${what}, as the trace says.` };
+  if (agrees) return { arrived, agrees, text: `${outcome}, as the trace says.` };
   const hint =
-    choices.length > 0
+    backendAddresses.length > 0
       ? 'The load balancer may have picked another backend.'
       : 'The trace follows the Southbound. Check that ovn-controller runs on each node on the way, and that the interfaces are up and have the MAC addresses of their ports.';
-  const answer = !arrived && last?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
-  const text = `${what}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${answer}${hint}`;
+  const replyHint = !arrived && last?.kind === 'router' ? "An ACL may have dropped the router's answer. " : '';
+  const text = `${outcome}, although the trace ${arrived ? 'drops' : 'delivers'} it. ${replyHint}${hint}`;
   return { arrived, agrees, text };
 }
 
-function whereTo(
+function describeArrival(
   { at: { node, spot } }: Extract<Arrival, object>,
   port: SwitchPort | undefined,
   pinger: string | undefined,

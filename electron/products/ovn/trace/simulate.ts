@@ -9,47 +9,52 @@ import { readTrace, type MatchedFlow, type Passage } from './trace-output.ts';
 type Simulation = NonNullable<Trace['simulation']>;
 
 /** Runs ovn-trace with these arguments. */
-export type OvnTrace = (words: readonly string[]) => Promise<Simulation>;
+export type OvnTrace = (args: readonly string[]) => Promise<Simulation>;
 
-/** The way of a packet through the logical flows. Both are empty if a workload would not send it. */
+/**
+ * The path of a packet through the logical flows: one passage per switch or router, and ovn-trace's raw output. Both
+ * are empty if a workload would not send the packet.
+ */
 export interface Simulated {
   readonly passages: readonly Passage[];
   readonly simulation: Simulation | null;
 }
 
 /**
- * A translation that ovn-trace does not make. The packet enters the router of the passage `at` again, as it is
- * afterwards.
+ * An address translation that ovn-trace does not make. The trace resumes with the translated packet entering the router
+ * of the passage with index `at` again.
  */
 export interface Translation {
   readonly at: number;
-  /** The flows that it has matched in that router so far. */
+  /** The flows that the packet has matched in that router so far. */
   readonly flows: readonly MatchedFlow[];
   readonly packet: Packet;
-  /** Of the port by which it enters. */
+  /** The MAC address of the port by which it enters. */
   readonly mac: string;
-  /** Why ovn-trace runs again. */
+  /** Why ovn-trace runs again, for the combined output. */
   readonly note: string;
 }
 
 /**
- * ovn-trace takes one `--ct` for each lookup in the connection tracker, and assumes an established connection when they
- * run out.
+ * Returns the options of ovn-trace for a packet. ovn-trace takes one `--ct` for each lookup in the connection tracker,
+ * and assumes an established connection when they run out.
  */
-const optionsFor = ({ isAnswer }: Packet) => [
+const buildTraceOptions = ({ isAnswer }: Packet) => [
   '--no-friendly-names',
   ...Array.from({ length: 16 }, () => `--ct=${isAnswer ? 'est,rpl' : 'new'}`),
 ];
 
-/** The arguments of ovn-trace for a packet at its sender. Null if a workload would not send it. */
+/** Returns the arguments of ovn-trace for a packet at its sender, or null if a workload would not send it. */
 export const firstWords = (probe: Probe): readonly string[] | null =>
-  'missing' in probe.next ? null : [...optionsFor(probe), microflowOf(probe, probe.from.port.name, probe.next.mac)];
+  'missing' in probe.next
+    ? null
+    : [...buildTraceOptions(probe), microflowOf(probe, probe.from.port.name, probe.next.mac)];
 
-/** How many routers may translate one packet in that way. It ends a loop between them. */
-const mostRuns = 5;
+/** The maximum number of runs of ovn-trace for one packet. It ends a loop between translating routers. */
+const maxRuns = 5;
 
 /**
- * Follows a packet with ovn-trace.
+ * Follows a packet with ovn-trace, running it again wherever it stops short of what OVN would really do.
  * @param translate finds the next translation that is missing in the passages so far
  */
 export async function simulate(
@@ -58,47 +63,51 @@ export async function simulate(
   ovnTrace: OvnTrace,
   translate: (packet: Packet, passages: readonly Passage[]) => Translation | null,
 ): Promise<Simulated> {
-  const words = firstWords(probe);
-  if (words === null) return { passages: [], simulation: null };
-  const options = optionsFor(probe);
+  const args = firstWords(probe);
+  if (args === null) return { passages: [], simulation: null };
+  const options = buildTraceOptions(probe);
   let packet: Packet = probe;
-  let simulation = await ovnTrace(words);
+  let simulation = await ovnTrace(args);
   let passages = readTrace(simulation.output);
-  for (let runs = 1; runs < mostRuns; runs += 1) {
+  for (let runs = 1; runs < maxRuns; runs += 1) {
     const onward = toNextRouter(network, packet, passages);
     if (onward !== null) {
       packet = onward.packet;
-      const more = await ovnTrace([...options, microflowOf(packet, onward.inPort, onward.mac)]);
-      passages = [...passages.with(-1, onward.passage), ...readTrace(more.output)];
-      simulation = followedBy(simulation, onward.note, more);
+      const nextRun = await ovnTrace([...options, microflowOf(packet, onward.inPort, onward.mac)]);
+      passages = [...passages.with(-1, onward.passage), ...readTrace(nextRun.output)];
+      simulation = followedBy(simulation, onward.note, nextRun);
       continue;
     }
-    const rest = translate(packet, passages);
-    const router = passages[rest?.at ?? -1];
-    if (rest === null || router === undefined) break;
-    packet = rest.packet;
-    const more = await ovnTrace([...options, microflowOf(packet, router.inPort, rest.mac)]);
-    const [again = router, ...later] = readTrace(more.output);
-    passages = [...passages.slice(0, rest.at), { ...again, flows: [...rest.flows, ...again.flows] }, ...later];
-    simulation = followedBy(simulation, rest.note, more);
+    const translation = translate(packet, passages);
+    const router = passages[translation?.at ?? -1];
+    if (translation === null || router === undefined) break;
+    packet = translation.packet;
+    const nextRun = await ovnTrace([...options, microflowOf(packet, router.inPort, translation.mac)]);
+    const [reentry = router, ...later] = readTrace(nextRun.output);
+    passages = [
+      ...passages.slice(0, translation.at),
+      { ...reentry, flows: [...translation.flows, ...reentry.flows] },
+      ...later,
+    ];
+    simulation = followedBy(simulation, translation.note, nextRun);
   }
   return { passages, simulation };
 }
 
-/** The output of one run of ovn-trace, and below it that of the next. */
+/** Appends the output of a further run of ovn-trace to that of the first, separated by a note. */
 export const followedBy = (first: Simulation, note: string, next: Simulation): Simulation => ({
   ...first,
   output: `${first.output}\n# ${note}:\n$ ${next.command}\n${next.output}`,
 });
 
-/** The address that these flows have last given to the source of a packet by NAT. */
+/** Returns the last address to which these flows have translated the source of a packet. */
 export const natSource = (flows: readonly MatchedFlow[]): string | undefined =>
   flows.flatMap(({ actions }) => /^ct_snat\w*\(([\da-f.:]+)[,)]/m.exec(actions)?.[1] ?? []).at(-1);
 
 /**
- * ovn-trace 25.03 ends at the `ct_snat;` with which a gateway router looks at each packet for one of its NAT addresses,
- * although the real packet goes on to the load balancers and DNAT rules. This is that next stage. Null if the trace
- * ended elsewhere, or nothing translates the packet.
+ * Emulates the stage at which a gateway router translates the destination. ovn-trace 25.03 stops at the `ct_snat;` with
+ * which that router inspects each packet for one of its NAT addresses, although the real packet goes on to the load
+ * balancers and DNAT rules. Returns null if the trace ended elsewhere, or nothing translates the packet.
  */
 export function inGatewayRouter(
   network: LogicalNetwork,
@@ -106,11 +115,11 @@ export function inGatewayRouter(
   passages: readonly Passage[],
 ): Translation | null {
   const flows = passages.flatMap((passage) => passage.flows);
-  const at = portsByName(network).get(passages.at(-1)?.inPort ?? '');
+  const ingress = portsByName(network).get(passages.at(-1)?.inPort ?? '');
   const [, address] = /ip[46]\.dst == ([\da-f.:]+)/.exec(flows.at(-1)?.match ?? '') ?? [];
-  if (flows.at(-1)?.stage !== 'lr_in_unsnat' || at?.kind !== 'router' || address === undefined) return null;
+  if (flows.at(-1)?.stage !== 'lr_in_unsnat' || ingress?.kind !== 'router' || address === undefined) return null;
   const source = natSource(flows);
-  const as = (to: string, actions: string) => {
+  const translateTo = (to: string, actions: string) => {
     const { address: destination, port } = endpointOf(to);
     const match = `ip.dst == ${address} && ${sent.protocol}.dst == ${sent.port}`;
     const flow: MatchedFlow = { stage: 'lr_in_dnat', priority: 0, match, actions };
@@ -118,16 +127,17 @@ export function inGatewayRouter(
       at: passages.length - 1,
       flows: [...(passages.at(-1)?.flows ?? []), flow],
       note: 'ovn-trace stops here in a gateway router. Quorate goes on with the translated destination',
-      mac: at.port.mac,
+      mac: ingress.port.mac,
       packet: { ...sent, source: source ?? sent.source, destination, port: port ?? sent.port },
     };
   };
   for (const { id, protocol, vips } of network.loadBalancers)
-    for (const { vip, backends } of at.owner.loadBalancers.includes(id) ? vips : []) {
+    for (const { vip, backends } of ingress.owner.loadBalancers.includes(id) ? vips : []) {
       const { address: virtual, port } = endpointOf(vip);
       const fits = contains(virtual, address) && (port === null || (port === sent.port && protocol === sent.protocol));
-      if (fits && backends[0] !== undefined) return as(backends[0], `ct_lb_mark(backends=${backends.join()});`);
+      if (fits && backends[0] !== undefined)
+        return translateTo(backends[0], `ct_lb_mark(backends=${backends.join()});`);
     }
-  const rule = at.owner.nat.find(({ type, externalIp }) => type !== 'snat' && contains(externalIp, address));
-  return rule === undefined ? null : as(rule.logicalIp, `ct_dnat(${rule.logicalIp});`);
+  const rule = ingress.owner.nat.find(({ type, externalIp }) => type !== 'snat' && contains(externalIp, address));
+  return rule === undefined ? null : translateTo(rule.logicalIp, `ct_dnat(${rule.logicalIp});`);
 }

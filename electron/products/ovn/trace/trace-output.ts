@@ -1,17 +1,17 @@
 import { LabError } from '../../../../shared/errors.ts';
 
-/** A logical flow that the packet has matched. */
+/** A logical flow that a traced packet has matched. */
 export interface MatchedFlow {
-  /** E.g. `ls_out_acl_eval`. */
+  /** The pipeline stage, e.g. `ls_out_acl_eval`. */
   readonly stage: string;
   readonly priority: number;
-  /** Empty if no flow of this stage matched, which drops the packet. */
+  /** The flow's match expression. Empty if no flow of this stage matched, which drops the packet. */
   readonly match: string;
-  /** One per line. */
+  /** The flow's actions, one per line. */
   readonly actions: string;
 }
 
-/** The packet in one switch or router, from its ingress pipeline on. */
+/** A packet's passage through one switch or router, from its ingress pipeline on. */
 export interface Passage {
   readonly inPort: string;
   readonly flows: readonly MatchedFlow[];
@@ -23,12 +23,13 @@ export interface Passage {
   readonly gateway: string | null;
 }
 
-/** Actions that make another packet in its place: an ARP request, an error, or the answer to a ping. */
-const replaces = /^(?:(?:arp|nd_ns|icmp[46](?:_error)?|tcp_reset|reject) \{|icmp4\.type = 0;|icmp6\.type = 129;)/;
+/** Matches the actions that replace the packet with another one: an ARP request, an error, or the reply to a ping. */
+const replacementPattern =
+  /^(?:(?:arp|nd_ns|icmp[46](?:_error)?|tcp_reset|reject) \{|icmp4\.type = 0;|icmp6\.type = 129;)/;
 
 /**
- * Reads the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03). It ends where the packet is
- * replaced by another one, although ovn-trace goes on with that.
+ * Parses the output of `ovn-trace --detailed --no-friendly-names` (OVN 23.03 and 25.03) into passages. It stops where
+ * the packet is replaced by another one, although ovn-trace goes on to trace that.
  * @throws LabError 'source/unreadable' if the packet has not entered any switch
  */
 export function readTrace(output: string): readonly Passage[] {
@@ -42,7 +43,7 @@ export function readTrace(output: string): readonly Passage[] {
     const [, egress] = /^egress\(dp=.*, outport="(.*)"\)$/.exec(line) ?? [];
     const [, out] = /^\/\* output to "(.*)", type "\w*" \*\/$/.exec(line) ?? [];
     const [, gateway] = /^\/\* Replacing type "chassisredirect" .* distributed port "(.*)"\. \*\/$/.exec(line) ?? [];
-    const flow = flowOf(line);
+    const flow = parseFlowLine(line);
     const current = last.flows.at(-1);
     if (egress !== undefined) last.egress = [...last.egress, egress];
     else if (out !== undefined) last.outputs = [...last.outputs, out];
@@ -51,7 +52,7 @@ export function readTrace(output: string): readonly Passage[] {
     else if (current !== undefined && line.endsWith(';')) {
       last.flows = last.flows.with(-1, { ...current, actions: `${current.actions}${line}\n` });
       last.gateway = /^outport = "cr-(.*)";$/.exec(line)?.[1] ?? last.gateway;
-      if (replaces.test(line)) break;
+      if (replacementPattern.test(line)) break;
     }
   }
   if (passages.length === 0)
@@ -63,26 +64,27 @@ export function readTrace(output: string): readonly Passage[] {
 }
 
 /**
- * The way of a router's own answer to a ping, inside that router. It passes the routes and policies like any packet.
+ * Parses the passage of a router's own reply to a ping, inside that router. The reply passes the routes and policies
+ * like any packet.
  */
 export function readRouterAnswer(output: string, inPort: string): Passage | undefined {
-  const rest = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';
-  return readTrace(`ingress(dp="", inport="${inPort}")\n${rest}`)[0];
+  const replyOutput = output.split(/^ *icmp(?:4\.type = 0|6\.type = 129);$/m).at(-1) ?? '';
+  return readTrace(`ingress(dp="", inport="${inPort}")\n${replyOutput}`)[0];
 }
 
-/** A logical flow that ovn-trace has left out. */
+/** A logical flow that ovn-trace could not parse, and has ignored. */
 export interface Unparsed {
   readonly match: string;
   readonly error: string;
 }
 
-/** Reads the warnings that ovn-trace prints as it loads the flows of all switches and routers. */
+/** Parses the warnings that ovn-trace prints as it loads the flows of all switches and routers. */
 export const readUnparsed = (output: string): readonly Unparsed[] =>
   [...output.matchAll(/\|ovntrace\|WARN\|(.*): parsing expression failed \((.*)\)$/gm)].map(
     ([, match = '', error = '']) => ({ match, error }),
   );
 
-function flowOf(line: string): MatchedFlow | null {
+function parseFlowLine(line: string): MatchedFlow | null {
   const [, stage, match = '', priority = '0'] =
     /^\d+\. (\w+) \([^)]*\): (.*), priority (\d+), uuid [\da-f]+$/.exec(line) ??
     /^\d+\. (\w+): no match/.exec(line) ??

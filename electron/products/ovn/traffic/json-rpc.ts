@@ -9,27 +9,28 @@ export interface Request {
 }
 
 /**
- * Where a message can begin. The order of its keys depends on the processor, and objects inside a message can begin in
- * the same way.
+ * Matches where a message can begin. The order of its keys depends on the processor, and objects inside a message can
+ * begin in the same way.
  */
 const beginning = /\{"(?:id|method|params|result|error)":/;
 const beforeBeginning = new RegExp(`(?=${beginning.source})`);
 const longestBeginning = '{"method":'.length;
 
 /**
- * Reads the messages of OVSDB, which have no separators. Each one is searched anew, so the stream can begin anywhere.
+ * Extracts OVSDB's JSON-RPC messages from a captured TCP stream, for display. They have no separators. The start of
+ * each is searched for, so the capture can begin anywhere in the stream.
  */
 export class JsonRpcReader implements MessageReader {
-  /** The message that has begun. */
-  #open: JsonStream | null = null;
-  /** The end of the last piece, if it may be the beginning of a message. */
+  /** The parser of the message in progress, or null between messages. */
+  #parser: JsonStream | null = null;
+  /** The end of the last chunk, if it may be the beginning of a message. */
   #tail = '';
 
-  /** @param describe is not asked about `echo` and replies */
+  /** @param describe describes a request. It is not called for `echo` or for replies */
   constructor(private readonly describe: (request: Request) => Message) {}
 
   push(bytes: Buffer): readonly Message[] {
-    // A piece can end inside a character of UTF-8. What is shown of a message is ASCII.
+    // Decode as Latin-1, because a chunk can end inside a UTF-8 character. Only ASCII parts of a message are shown.
     const text = this.#tail + bytes.toString('latin1');
     const last = text.lastIndexOf('{');
     const isUndecided = last >= 0 && text.length - last < longestBeginning && !text.includes('}', last);
@@ -37,25 +38,28 @@ export class JsonRpcReader implements MessageReader {
     return (isUndecided ? text.slice(0, last) : text)
       .split(beforeBeginning)
       .flatMap((part) => this.#read(part))
-      .flatMap((value) => this.#messageOf(value) ?? []);
+      .flatMap((value) => this.#toMessage(value) ?? []);
   }
 
-  /** @param part has no beginning, except at its start */
+  /**
+   * Parses a part of the stream, and returns the messages that it completes.
+   * @param part text in which a message can only begin at the start
+   */
   #read(part: string): readonly unknown[] {
-    if (this.#open === null && !beginning.test(part)) return [];
-    this.#open ??= new JsonStream();
+    if (this.#parser === null && !beginning.test(part)) return [];
+    this.#parser ??= new JsonStream();
     try {
-      const values = this.#open.push(part);
-      if (values.length > 0) this.#open = null;
+      const values = this.#parser.push(part);
+      if (values.length > 0) this.#parser = null;
       return values;
     } catch (error) {
       if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
-      this.#open = null;
+      this.#parser = null;
       return [];
     }
   }
 
-  #messageOf(value: unknown): Message | null {
+  #toMessage(value: unknown): Message | null {
     const { id, method, params, result, error } = value as Readonly<Record<string, unknown>>;
     if (id === undefined) return null;
     if (typeof method === 'string' && Array.isArray(params))
@@ -66,7 +70,10 @@ export class JsonRpcReader implements MessageReader {
   }
 }
 
-/** A text or number of a message, short enough for a row. Empty for other values. */
+/**
+ * Formats a string or number from a message as printable ASCII, short enough for a table row. Returns an empty string
+ * for other values.
+ */
 export function wordOf(value: unknown): string {
   if (typeof value !== 'string' && typeof value !== 'number') return '';
   return String(value)

@@ -10,18 +10,21 @@ import { raftMessage } from './raft-messages.ts';
 const portsOption = 0x010280;
 const ethernet = 0x6558;
 
-/** Reads the header of Geneve (RFC 8926). In OVN, the VNI is the tunnel key of a logical switch or router. */
+/**
+ * Decodes the Geneve header (RFC 8926) of a captured packet. In OVN, the VNI is the tunnel key of a logical switch or
+ * router.
+ */
 const unwrapGeneve: NonNullable<KnownPort['unwrap']> = (payload) => {
   const end = 8 + ((payload[0] ?? 0) & 0x3f) * 4;
   if (payload.length < end || payload.readUInt16BE(2) !== ethernet) return null;
-  const words = [`VNI ${payload.readUIntBE(4, 3)}`];
-  for (let at = 8; at + 8 <= end; at += 4 + (payload.readUInt8(at + 3) & 0x1f) * 4)
-    if (payload.readUIntBE(at, 3) === portsOption)
-      words.push(`port ${payload.readUInt16BE(at + 4) & 0x7fff} to ${payload.readUInt16BE(at + 6)}`);
-  return { text: words.join(', '), frame: payload.subarray(end) };
+  const labels = [`VNI ${payload.readUIntBE(4, 3)}`];
+  for (let offset = 8; offset + 8 <= end; offset += 4 + (payload.readUInt8(offset + 3) & 0x1f) * 4)
+    if (payload.readUIntBE(offset, 3) === portsOption)
+      labels.push(`port ${payload.readUInt16BE(offset + 4) & 0x7fff} to ${payload.readUInt16BE(offset + 6)}`);
+  return { text: labels.join(', '), frame: payload.subarray(end) };
 };
 
-/** A message between a database and its client (RFC 7047). A transaction is shown with its operations. */
+/** Describes a message between a database and its client (RFC 7047). A transaction is shown with its operations. */
 function clientMessage({ method, params }: Request): Message {
   const operations = method === 'transact' ? params.map((one) => wordOf((one as { op?: unknown } | null)?.op)) : [];
   const text = [...new Set(operations)].filter((word) => word !== '').slice(0, 8);
@@ -35,14 +38,17 @@ const tcp = (port: number, name: string, describe: (request: Request) => Message
   messages: () => new JsonRpcReader(describe),
 });
 
-/** The ports of the databases for their clients and backups, and that of the tunnels. */
+/**
+ * The network ports whose captured traffic Quorate can decode in an OVN lab: those of the databases for their clients
+ * and backups, and that of the tunnels.
+ */
 export const ovnPorts = (nb = 6641, sb = 6642): readonly KnownPort[] => [
   tcp(nb, 'OVN NB', clientMessage),
   tcp(sb, 'OVN SB', clientMessage),
   { transport: 'UDP', port: 6081, name: 'Geneve', unwrap: unwrapGeneve },
 ];
 
-/** The same if the databases are clusters. */
+/** The ports of {@link ovnPorts}, and those over which clustered databases run Raft. */
 export const ovnRaftPorts: readonly KnownPort[] = [
   tcp(6643, 'NB Raft', raftMessage),
   tcp(6644, 'SB Raft', raftMessage),

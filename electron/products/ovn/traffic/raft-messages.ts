@@ -5,44 +5,57 @@ import { wordOf, type Request } from './json-rpc.ts';
 type Fields = Readonly<Record<string, unknown>>;
 type Described = Partial<Omit<Message, 'name' | 'text'>> & { readonly words: readonly string[] };
 
-const termOf = (fields: Fields) => (fields['term'] === undefined ? '' : `term ${wordOf(fields['term'])}`);
-const entries = (count: number) => `${count} ${plural(count, 'entry', 'entries')}`;
+const formatTerm = (fields: Fields) => (fields['term'] === undefined ? '' : `term ${wordOf(fields['term'])}`);
+const formatEntries = (count: number) => `${count} ${plural(count, 'entry', 'entries')}`;
 
-/** Within a term, a server asks for votes, then leads, and then follows or asks for pre-votes, which keep the term. */
-function roleOf(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<Message['role']> {
+/**
+ * Describes the role that a message reveals about its sender. `order` sorts a server's roles in time: within a term, it
+ * requests votes, then leads, and then follows or requests pre-votes, which keep the term.
+ */
+function describeRole(fields: Fields, role: 'leader' | 'candidate' | 'follower'): NonNullable<Message['role']> {
   const step = role === 'leader' ? 1 : role === 'candidate' && fields['is_prevote'] !== true ? 0 : 2;
   const order = 3 * (typeof fields['term'] === 'number' ? fields['term'] : 0) + step;
-  return { text: `${role}, ${termOf(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
+  return { text: `${role}, ${formatTerm(fields)}`, glyph: role === 'follower' ? 'voter' : role, order };
 }
 
 function appendRequest(fields: Fields): Described {
   const count = Array.isArray(fields['log']) ? fields['log'].length : 0;
-  const what = count === 0 ? 'heartbeat' : `${entries(count)} after ${wordOf(fields['prev_log_index'])}`;
-  return { words: [what, termOf(fields)], kind: count === 0 ? 'routine' : 'other', role: roleOf(fields, 'leader') };
+  const content = count === 0 ? 'heartbeat' : `${formatEntries(count)} after ${wordOf(fields['prev_log_index'])}`;
+  return {
+    words: [content, formatTerm(fields)],
+    kind: count === 0 ? 'routine' : 'other',
+    role: describeRole(fields, 'leader'),
+  };
 }
 
-/** A refusal does not tell the role: a leader also refuses the heartbeat of its predecessor. */
+/**
+ * Describes an `append_reply`. A refusal does not reveal the role, because a leader also refuses the heartbeat of its
+ * predecessor.
+ */
 function appendReply(fields: Fields): Described {
   const { result, comment, n_entries: count } = fields;
-  if (result !== 'OK') return { words: [wordOf(result), wordOf(comment), termOf(fields)] };
-  const role = roleOf(fields, 'follower');
-  if (typeof count === 'number' && count > 0) return { words: ['OK', entries(count), termOf(fields)], role };
-  return { words: ['OK', termOf(fields)], kind: 'routine', role };
+  if (result !== 'OK') return { words: [wordOf(result), wordOf(comment), formatTerm(fields)] };
+  const role = describeRole(fields, 'follower');
+  if (typeof count === 'number' && count > 0) return { words: ['OK', formatEntries(count), formatTerm(fields)], role };
+  return { words: ['OK', formatTerm(fields)], kind: 'routine', role };
 }
 
 const preVote = (fields: Fields) => (fields['is_prevote'] === true ? 'pre-vote' : '');
 
 function voteRequest(fields: Fields): Described {
   const transfer = fields['leadership_transfer'] === true ? 'leadership transfer' : '';
-  const words = [preVote(fields), transfer, termOf(fields), `last entry ${wordOf(fields['last_log_index'])}`];
-  return { words, kind: 'election', role: roleOf(fields, 'candidate') };
+  const words = [preVote(fields), transfer, formatTerm(fields), `last entry ${wordOf(fields['last_log_index'])}`];
+  return { words, kind: 'election', role: describeRole(fields, 'candidate') };
 }
 
-/** `vote` is the server that the sender votes for, which need not be the one that has asked. */
+/**
+ * Describes a `vote_reply`. `vote` is the server that the sender votes for, which need not be the one that requested
+ * the vote.
+ */
 function voteReply(fields: Fields): Described {
   const isGranted = fields['vote'] !== undefined && fields['vote'] === fields['to'];
-  const answer = isGranted ? 'granted' : `votes for ${wordOf(fields['vote']).slice(0, 4)}`;
-  return { words: [preVote(fields), answer, termOf(fields)], kind: 'election' };
+  const decision = isGranted ? 'granted' : `votes for ${wordOf(fields['vote']).slice(0, 4)}`;
+  return { words: [preVote(fields), decision, formatTerm(fields)], kind: 'election' };
 }
 
 const describers = new Map<string, (fields: Fields) => Described>([
@@ -50,7 +63,7 @@ const describers = new Map<string, (fields: Fields) => Described>([
   ['append_reply', appendReply],
   ['vote_request', voteRequest],
   ['vote_reply', voteReply],
-  ['become_leader', (fields) => ({ words: [wordOf(fields['comment']), termOf(fields)], kind: 'election' })],
+  ['become_leader', (fields) => ({ words: [wordOf(fields['comment']), formatTerm(fields)], kind: 'election' })],
   ['hello_request', (fields) => ({ words: [wordOf(fields['address'])] })],
   ['execute_command_reply', (fields) => ({ words: [wordOf(fields['status'])] })],
 ]);
@@ -62,6 +75,8 @@ const describers = new Map<string, (fields: Fields) => Described>([
  */
 export function raftMessage({ method, params: [first] }: Request): Message {
   const fields = (typeof first === 'object' && first !== null ? first : {}) as Fields;
-  const { words, ...rest } = describers.get(method)?.(fields) ?? { words: [wordOf(fields['comment']), termOf(fields)] };
-  return { name: wordOf(method), text: words.filter((word) => word !== '').join(', '), kind: 'other', ...rest };
+  const { words, ...details } = describers.get(method)?.(fields) ?? {
+    words: [wordOf(fields['comment']), formatTerm(fields)],
+  };
+  return { name: wordOf(method), text: words.filter((word) => word !== '').join(', '), kind: 'other', ...details };
 }

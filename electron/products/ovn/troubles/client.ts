@@ -5,26 +5,33 @@ const row = 'Address_Set name="q.$drill.$n"';
 
 const names = "--bare --columns=name list Address_Set | sed -n 's/^q[.]\\(.*\\)[.]\\([0-9]*\\)$/\\1 \\2/p'";
 
-/** `--wait` alone is content with a northd whose commits fail. */
-const write = (timeout: number) =>
-  `ovn-nbctl --timeout=${clientTimeout(timeout)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeout(timeout)} find ${row})" ]`;
+/**
+ * Returns a script that writes a row and checks that it reaches the Southbound. `--wait` alone would also succeed with
+ * a northd whose commits fail.
+ */
+const write = (timeoutSeconds: number) =>
+  `ovn-nbctl --timeout=${clientTimeout(timeoutSeconds)} --wait=sb create ${row} && [ -n "$(ovn-sbctl --timeout=${clientTimeout(timeoutSeconds)} find ${row})" ]`;
 
 /**
- * `ovn-nbctl` as it is set up on a chassis. Its workload has to reach the others.
- * @param run the folder with the sockets
+ * The scripts with which troubles test a lab as a client would: `ovn-nbctl` as it is set up on a chassis. The lab only
+ * works if the node's workload also reaches the others.
+ * @param runFolder the folder with the sockets
  */
-export const chassisClient = (run: string, failover: number): ClientScripts => ({
+export const chassisClient = (runFolder: string, failover: number): ClientScripts => ({
   database: 'nb',
   failover,
   write: write(4),
-  has: `[ -n "$(ovn-nbctl --db=unix:${run}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
+  has: `[ -n "$(ovn-nbctl --db=unix:${runFolder}/ovnnb_db.sock --no-leader-only --timeout=4 find ${row})" ]`,
   list: `ovn-nbctl --timeout=${clientTimeout(4)} ${names}`,
   works: `ovn-nbctl --timeout=6 --wait=hv sync
 for other in $addresses; do [ "$other" = "$address" ] || ping -c 1 -W 2 -I "vm\${node#node-}" "10.0.0.$((\${other##*.} - 10))"; done`,
 });
 
-/** Where nothing leads clients to the active server, they try each one, their own first. */
-export function activeBackupClient(run: string): ClientScripts {
+/**
+ * The client scripts for the active-backup recipe. Nothing directs clients to the active server there, so they try each
+ * server, their own node's first.
+ */
+export function activeBackupClient(runFolder: string): ClientScripts {
   const onActive = (script: string) => `for server in $address \${addresses/$address/}; do
   export OVN_NB_DB=tcp:$server:6641 OVN_SB_DB=tcp:$server:6642
   ovsdb-client --timeout=1 transact "$OVN_NB_DB" '["OVN_Northbound",{"op":"insert","table":"DNS","row":{}},{"op":"abort"}]' | grep -q aborted || continue
@@ -32,6 +39,6 @@ export function activeBackupClient(run: string): ClientScripts {
   exit
 done
 echo 'No server is active.' >&2 && exit 1`;
-  const { database, has } = chassisClient(run, 0);
+  const { database, has } = chassisClient(runFolder, 0);
   return { database, failover: 15, write: onActive(write(3)), has, list: onActive(`ovn-nbctl --timeout=4 ${names}`) };
 }

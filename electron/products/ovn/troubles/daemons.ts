@@ -1,6 +1,6 @@
 import type { AsChallenge, Move, Says, Trouble } from '../../../core/recipes/troubles/trouble.ts';
 
-/** How users stop the daemons of a node. */
+/** The commands with which users stop the daemons of a node. */
 export interface Stops {
   readonly northd: string;
   readonly controller: string;
@@ -8,14 +8,17 @@ export interface Stops {
   readonly switchDatabase: string;
 }
 
-/** The troubles of northd and of chassis, in recipes with runit. @param run the folder with the pid files */
-export const daemonTroubles = (run: string, stops: Stops): readonly Trouble[] => [
-  ...northdTroubles(run, stops),
-  ...chassisTroubles(run, stops),
-  ...upgradeTroubles(run),
+/**
+ * The troubles (staged faults) of northd and of chassis, for recipes whose daemons runit supervises.
+ * @param runFolder the folder with the pid files
+ */
+export const daemonTroubles = (runFolder: string, stops: Stops): readonly Trouble[] => [
+  ...northdTroubles(runFolder, stops),
+  ...chassisTroubles(runFolder, stops),
+  ...upgradeTroubles(runFolder),
 ];
 
-/** For every recipe in which all northd are paused. */
+/** The challenge for a trouble in which every northd is paused, shared by the recipes. */
 export const pausedNorthd: AsChallenge = {
   level: 'easy',
   report: 'New ports stay down.',
@@ -23,10 +26,10 @@ export const pausedNorthd: AsChallenge = {
 };
 
 const unconfirmedChanges = 'Changes take effect on most nodes, but `ovn-nbctl --wait=hv sync` never returns.';
-const whichChassis = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
+const findChassisHint = 'Find the chassis whose `nb_cfg` is behind: `ovn-sbctl list Chassis_Private`.';
 
-function northdTroubles(run: string, stops: Stops): readonly Trouble[] {
-  const everywhere = (how: string, line: string, text: string): Trouble => ({
+function northdTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
+  const allNodesTrouble = (how: string, line: string, text: string): Trouble => ({
     name: `northd-${how}`,
     title: `northd is ${how} on all nodes`,
     stage: [{ on: 'all', run: line }],
@@ -36,9 +39,9 @@ function northdTroubles(run: string, stops: Stops): readonly Trouble[] {
   });
   const script = '/etc/service/ovn-northd/run';
   return [
-    { ...everywhere('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'), challenge: pausedNorthd },
-    everywhere('stopped', stops.northd, 'is not running'),
-    everywhere('frozen', `pkill -STOP -F ${run}/ovn-northd.pid`, 'is frozen'),
+    { ...allNodesTrouble('paused', 'ovn-appctl -t ovn-northd pause', 'is paused'), challenge: pausedNorthd },
+    allNodesTrouble('stopped', stops.northd, 'is not running'),
+    allNodesTrouble('frozen', `pkill -STOP -F ${runFolder}/ovn-northd.pid`, 'is frozen'),
     {
       name: 'northd-crashes',
       title: 'northd ends at each start on a node',
@@ -52,9 +55,9 @@ function northdTroubles(run: string, stops: Stops): readonly Trouble[] {
   ];
 }
 
-function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
+function chassisTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
   const set = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
-  const on = (name: string, title: string, line: string, text: string, more: Says = {}): Trouble => ({
+  const chassisTrouble = (name: string, title: string, line: string, text: string, more: Says = {}): Trouble => ({
     name,
     title,
     stage: [{ on: 'follower', run: line }],
@@ -62,7 +65,7 @@ function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
     leavesNoTrace: true,
   });
   const unconfirmed: Move = { on: 'leader', run: 'sleep 2 && ! ovn-nbctl --timeout=3 --wait=hv sync' };
-  const lost = on(
+  const bridgeLost = chassisTrouble(
     'bridge-lost',
     'A chassis confirms no change',
     set('ovn-bridge-remote=unix:/nowhere'),
@@ -70,19 +73,39 @@ function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
   );
   return [
     {
-      ...on('controller-stopped', 'ovn-controller is stopped', stops.controller, 'ovn-controller on * is not running'),
+      ...chassisTrouble(
+        'controller-stopped',
+        'ovn-controller is stopped',
+        stops.controller,
+        'ovn-controller on * is not running',
+      ),
       challenge: {
         level: 'easy',
         report: unconfirmedChanges,
-        look: `${whichChassis} Then see which daemons run there.`,
+        look: `${findChassisHint} Then see which daemons run there.`,
       },
     },
-    on('controller-paused', 'ovn-controller is paused', 'ovn-appctl -t ovn-controller debug/pause', 'is paused'),
-    on('controller-frozen', 'ovn-controller is frozen', `pkill -STOP -F ${run}/ovn-controller.pid`, 'is frozen'),
-    on('switch-stopped', 'Open vSwitch is stopped', stops.vswitchd, 'is not running'),
-    on('switch-database-stopped', "The switch's database is stopped", stops.switchDatabase, 'The database of Open'),
+    chassisTrouble(
+      'controller-paused',
+      'ovn-controller is paused',
+      'ovn-appctl -t ovn-controller debug/pause',
+      'is paused',
+    ),
+    chassisTrouble(
+      'controller-frozen',
+      'ovn-controller is frozen',
+      `pkill -STOP -F ${runFolder}/ovn-controller.pid`,
+      'is frozen',
+    ),
+    chassisTrouble('switch-stopped', 'Open vSwitch is stopped', stops.vswitchd, 'is not running'),
+    chassisTrouble(
+      'switch-database-stopped',
+      "The switch's database is stopped",
+      stops.switchDatabase,
+      'The database of Open',
+    ),
     {
-      ...on(
+      ...chassisTrouble(
         'wrong-encap-ip',
         'A chassis has a wrong ovn-encap-ip',
         set('ovn-encap-ip=127.0.0.1'),
@@ -98,50 +121,56 @@ function chassisTroubles(run: string, stops: Stops): readonly Trouble[] {
       },
     },
     {
-      ...on('wrong-remote', 'A chassis has a wrong ovn-remote', set('ovn-remote=tcp:127.0.0.1:1'), 'Its ovn-remote', {
-        quote: 'refused',
-      }),
+      ...chassisTrouble(
+        'wrong-remote',
+        'A chassis has a wrong ovn-remote',
+        set('ovn-remote=tcp:127.0.0.1:1'),
+        'Its ovn-remote',
+        {
+          quote: 'refused',
+        },
+      ),
       challenge: {
         level: 'medium',
         report: unconfirmedChanges,
-        look: `${whichChassis} Then read the log of its ovn-controller.`,
+        look: `${findChassisHint} Then read the log of its ovn-controller.`,
       },
     },
-    on(
+    chassisTrouble(
       'one-remote',
       'A chassis knows only one server',
       set(`ovn-remote="$(ovs-vsctl get open . external_ids:ovn-remote | tr -d '"' | cut -d , -f 1)"`),
       'ovn-remote on * lacks',
       { code: 'client/few-addresses' },
     ),
-    on('encap-typo', 'The ovn-encap-type of a chassis has a typo', set('ovn-encap-type=genve'), 'is genve'),
-    on('wrong-bridge', 'A chassis has a wrong ovn-bridge', set('ovn-bridge=br-other'), 'is br-other'),
-    on('new-system-id', 'A chassis has a new system-id', set('system-id=other'), 'Its system-id is other'),
-    on(
+    chassisTrouble('encap-typo', 'The ovn-encap-type of a chassis has a typo', set('ovn-encap-type=genve'), 'is genve'),
+    chassisTrouble('wrong-bridge', 'A chassis has a wrong ovn-bridge', set('ovn-bridge=br-other'), 'is br-other'),
+    chassisTrouble('new-system-id', 'A chassis has a new system-id', set('system-id=other'), 'Its system-id is other'),
+    chassisTrouble(
       'no-encap-type',
       'A chassis has no ovn-encap-type',
       'ovs-vsctl remove open . external_ids ovn-encap-type',
       'not set',
     ),
     {
-      ...lost,
-      stage: [...lost.stage, unconfirmed],
+      ...bridgeLost,
+      stage: [...bridgeLost.stage, unconfirmed],
       mend: [{ on: 'follower', run: 'ovs-vsctl remove open . external_ids ovn-bridge-remote' }],
     },
   ];
 }
 
-/** What OVN's guide to upgrades warns of. */
-function upgradeTroubles(run: string): readonly Trouble[] {
+/** The troubles that OVN's upgrade guide warns of: mixed versions, and an unconverted schema. */
+function upgradeTroubles(runFolder: string): readonly Trouble[] {
   const schema = '/usr/share/ovn/ovn-sb.ovsschema';
-  // One changed number in the program makes it report another version.
+  // Patching one number in the binary makes it report another version.
   const otherVersion = `version=$(ovn-controller --version | sed -n 's/^SB DB Schema //p')
 perl -pi -e "s/\\Q$version\\E\\0/20.33.0\\0/" "$(command -v ovn-controller)"
-pkill -KILL -F ${run}/ovn-controller.pid
+pkill -KILL -F ${runFolder}/ovn-controller.pid
 ovs-vsctl set open . external_ids:ovn-match-northd-version=true`;
   // OVN 24.03 had no table ACL_ID, which this ACL needs.
   const olderSchema = `perl -0pe 's/"cksum": "[^"]*",//; s/"version": "[^"]*"/"version": "20.33.0"/; s/"ACL_ID"/"Unused"/' ${schema} >/tmp/old.ovsschema
-ovsdb-client convert unix:${run}/ovnsb_db.sock /tmp/old.ovsschema
+ovsdb-client convert unix:${runFolder}/ovnsb_db.sock /tmp/old.ovsschema
 ovn-nbctl --timeout=30 -- --id=@a create ACL direction=to-lport priority=1000 match=tcp action=allow-related options:persist-established=true -- add Logical_Switch ls0 acls @a`;
   return [
     {

@@ -2,36 +2,39 @@ import { fillSmallDisk } from '../../../core/recipes/troubles/common.ts';
 
 type Id = 'nb' | 'sb';
 
-/** Where the nodes of a recipe have OVN, and how its users stop and start the server of the Northbound. */
+/**
+ * What the scripts of troubles need to know about a recipe: where its nodes have OVN's files, and how its users stop
+ * and start the Northbound server.
+ */
 export interface OvnLayout {
   /** The folder with sockets and pid files. */
   readonly run: string;
   /** The folder with the database files. */
   readonly data: string;
-  /** The remote by which that server listens for clients. */
+  /** The remote on which the Northbound server listens for clients. */
   readonly remote: string;
   readonly stop: string;
   readonly start: string;
 }
 
-/** Debian's folders. */
+/** The folders of Debian's OVN packages. */
 export const debian = { run: '/var/run/ovn', data: '/var/lib/ovn' } as const;
 
-/** Begins a command for a server. */
+/** Returns the start of an `ovs-appctl` command for a database server. */
 export const control = ({ run }: Pick<OvnLayout, 'run'>, id: Id = 'nb'): string =>
   `ovs-appctl -t ${run}/ovn${id}_db.ctl`;
 
-/** Sends a signal to the server of the Northbound. */
+/** Returns a command that sends a signal to the Northbound server. */
 export const signal = ({ run }: Pick<OvnLayout, 'run'>, name: string): string =>
   `pkill -${name} -F ${run}/ovnnb_db.pid`;
 
-/** Closes that server to clients on other nodes. */
+/** Returns a command that closes the Northbound server to clients on other nodes. */
 export const removeRemote = (layout: OvnLayout): string =>
   `${control(layout)} ovsdb-server/remove-remote ${layout.remote}`;
 
 /**
- * Moves the Northbound to a small file system, and fills that up. A server that has returned to its cluster has written
- * its new term before.
+ * Returns a script that moves the Northbound's file to a small file system, and fills that up. It first waits until the
+ * server knows its leader again, because by then it has written its new term.
  */
 export const fillDisk = (layout: OvnLayout): string => `${layout.stop}
 mv ${layout.data}/ovnnb_db.db /dev/shm/ && ln -s /dev/shm/ovnnb_db.db ${layout.data}/
@@ -40,7 +43,10 @@ wait-for ${layout.run}/ovnnb_db.ctl
 while [[ $(${control(layout)} cluster/status OVN_Northbound 2>&1) == *'Leader: unknown'* ]]; do sleep 0.1; done
 ${fillSmallDisk}`;
 
-/** For all nodes at once: each leader hands over to any other server, until the one with this address leads. */
+/**
+ * Returns a script to run on all nodes at once: each leader transfers its leadership to any other server, until the one
+ * with this address leads.
+ */
 export const moveLeadership = (layout: Pick<OvnLayout, 'run'>, id: Id, address: string): string => `while :; do
   status=$(${control(layout, id)} cluster/status OVN_${id === 'nb' ? 'North' : 'South'}bound)
   leading=$(sed -n 's/^Leader: //p' <<<"$status")
@@ -49,16 +55,16 @@ export const moveLeadership = (layout: Pick<OvnLayout, 'run'>, id: Id, address: 
   sleep 1
 done`;
 
-/** Writes more than fits into the last block of a file. */
+/** A script that writes more than fits into the last block of a database file. */
 export const writeMuch = 'for i in $(seq 30); do ovn-nbctl --timeout=5 ls-add "much-$i" || break; done';
 
 /**
- * Replaces the certificate for the key with this name, e.g. `/etc/ovn/node-1`.
- * @param signing options of `openssl req`; none: self-signed
+ * Returns a script that replaces the certificate for the key with this path prefix, e.g. `/etc/ovn/node-1`.
+ * @param signing options of `openssl req`. Without any, the certificate is self-signed
  */
 export const replaceCertificate = (name: string, signing = ''): string =>
   `openssl req -x509 -key ${name}-privkey.pem -subj /CN=replaced ${signing} -out ${name}-cert.pem && touch ${name}-cert.pem ${name}-privkey.pem`;
 
-/** Options of `openssl req` for a certificate that the authority has signed, and that has expired. */
+/** Returns the options of `openssl req` for a certificate that this authority has signed, and that has expired. */
 export const expiredBy = (certificate: string, key: string): string =>
   `-CA ${certificate} -CAkey ${key} -not_before 20200101000000Z -not_after 20210101000000Z`;

@@ -3,7 +3,10 @@ import type { Trouble } from '../../../core/recipes/troubles/trouble.ts';
 import { marginTrouble, needs, onlyFollowers } from '../../../core/recipes/troubles/verdict-troubles.ts';
 import { fillDisk, moveLeadership, writeMuch, type OvnLayout } from './layout.ts';
 
-/** States in which the verdict has to know which Raft servers could lead. */
+/**
+ * Troubles (staged faults) that check the headline's fault tolerance where it depends on which Raft servers could
+ * become the leader. `margin` says which nodes the lab can still lose.
+ */
 export const marginTroubles = (layout: OvnLayout): readonly Trouble[] => [
   marginTrouble({
     name: 'node-stopped',

@@ -5,19 +5,22 @@ import { control, fillDisk, removeRemote, signal, writeMuch, type OvnLayout } fr
 import { marginTroubles } from './margins.ts';
 import { dropRoutes, restoreRoutes } from '../../../core/recipes/troubles/verdict-troubles.ts';
 
-/** The troubles of servers that are Raft clusters. */
+/**
+ * The troubles (staged faults, each with the diagnosis that Quorate must give) shared by the recipes whose OVN
+ * databases are Raft clusters.
+ */
 export const raftTroubles = (layout: OvnLayout): readonly Trouble[] => [
   ...nodeTroubles(raftWords),
   ...serviceTroubles({ name: 'northbound', stop: layout.stop, freeze: signal(layout, 'STOP') }),
   ...fileTroubles(layout),
-  ...wayTroubles(layout),
+  ...networkTroubles(layout),
   ...marginTroubles(layout),
 ];
 
 function fileTroubles(layout: OvnLayout): readonly Trouble[] {
   const { data, stop, start } = layout;
   const file = `${data}/ovnnb_db.db`;
-  const full = { about: 'follower', code: 'replica/cannot-write', texts: ['disk full', 'Free'] } as const;
+  const diskFullDiagnosis = { about: 'follower', code: 'replica/cannot-write', texts: ['disk full', 'Free'] } as const;
   return [
     {
       name: 'disk-full',
@@ -26,7 +29,7 @@ function fileTroubles(layout: OvnLayout): readonly Trouble[] {
         { on: 'follower', run: fillDisk(layout) },
         { on: 'leader', run: writeMuch },
       ],
-      says: full,
+      says: diskFullDiagnosis,
       expect: 0,
       mend: [{ on: 'follower', run: freeSmallDisk }],
     },
@@ -68,7 +71,7 @@ ovsdb-tool join-cluster ${file} OVN_Northbound "$own" "$remote"\n${start}`,
   ];
 }
 
-function wayTroubles(layout: OvnLayout): readonly Trouble[] {
+function networkTroubles(layout: OvnLayout): readonly Trouble[] {
   return [
     {
       name: 'peers-unreachable',

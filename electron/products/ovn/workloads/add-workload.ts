@@ -42,11 +42,11 @@ const info: ActionInfo = {
   ],
 };
 
-/** The action that puts a workload on any switch. */
+/** The action `add-workload`: creates a port on any logical switch, and an interface for it on a node. */
 export const addWorkload = (prefix: Prefix): RecipeAction => ({
   info,
   needs: 'nb',
-  plan: (asked) => plan(asked, prefix),
+  plan: (actionRequest) => plan(actionRequest, prefix),
 });
 
 function plan({ request, view, node, settings, again }: ActionRequest, prefix: Prefix): readonly Step[] {
@@ -65,14 +65,14 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
     { node, onSwitch: setting('switch'), name: setting('name'), address: setting('address') },
     again === true,
   );
-  const { name, address, gateway, onSwitch, known } = workload;
-  const nbctl = (...words: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...words);
+  const { name, address, gateway, onSwitch, known: existingPort } = workload;
+  const nbctl = (...args: readonly string[]) => on(node, `${prefix}ovn-nbctl`, '--timeout=20', ...args);
   const device = interfaceOf(name);
   return [
     ...(gateway === null ? [] : [routesStep(node)]),
-    ...(request.settings['demo'] === true ? leftoverSteps(view.logical.ports, workload, prefix) : []),
-    ...(known !== null
-      ? freeingSteps(known, node, nbctl)
+    ...(request.settings['demo'] === true ? planDemoLeftoverRemoval(view.logical.ports, workload, prefix) : []),
+    ...(existingPort !== null
+      ? planPortRelease(existingPort, node, nbctl)
       : [
           commandsStep(
             'port',
@@ -86,10 +86,10 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
         ]),
     commandsStep(
       'plug',
-      `Connect ${known?.alias ?? name} on ${node}`,
+      `Connect ${existingPort?.alias ?? name} on ${node}`,
       [
         [
-          ...plugCommands(request, prefix, { ...workload, version: known?.interfaceVersion }),
+          ...plugCommands(request, prefix, { ...workload, version: existingPort?.interfaceVersion }),
           installedCommand(prefix, workload),
         ],
       ],
@@ -101,11 +101,14 @@ function plan({ request, view, node, settings, again }: ActionRequest, prefix: P
   ];
 }
 
-/** A port of a real cloud asks for a chassis there, and the child of a trunk is only bound through its parent. */
-function freeingSteps(
+/**
+ * Plans the steps that let an existing port be bound on this node. A port loaded from a real cloud requests a chassis
+ * there, and the child of a trunk is only bound through its parent.
+ */
+function planPortRelease(
   { name, alias = name, asksFor, childOf }: LogicalPortView,
   node: string,
-  nbctl: (...words: readonly string[]) => NodeCommand,
+  nbctl: (...args: readonly string[]) => NodeCommand,
 ): readonly Step[] {
   const set = (value: string) => nbctl('set', 'Logical_Switch_Port', name, value);
   const chassis = (one: string) => set(`options:requested-chassis=${JSON.stringify(one)}`);
@@ -128,29 +131,36 @@ function freeingSteps(
 }
 
 /**
- * After a load, the demo's interface is still there without its port. The node would take packets for its address as
- * its own.
+ * Plans the removal of the demo's interface if it has lost its port, as it does when a user's file is loaded. The node
+ * would otherwise treat packets for that interface's address as its own.
  */
-function leftoverSteps(
+function planDemoLeftoverRemoval(
   ports: readonly LogicalPortView[],
   { node, address }: Workload,
   prefix: Prefix,
 ): readonly Step[] {
-  const [demo, own] = [portOf(node), node.replace('node-', '10.0.0.')];
-  if (ports.some(({ name }) => name === demo) || !contains(address, own)) return [];
-  const vsctl = (...words: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...words);
-  const asDeployed = [`name=${demo}`, `external-ids:iface-id=${demo}`, `external-ids:quorate-address=${own}/24`];
+  const [demoPort, demoAddress] = [portOf(node), node.replace('node-', '10.0.0.')];
+  if (ports.some(({ name }) => name === demoPort) || !contains(address, demoAddress)) return [];
+  const vsctl = (...args: readonly string[]) => on(node, `${prefix}ovs-vsctl`, '--timeout=20', ...args);
+  const asDeployed = [
+    `name=${demoPort}`,
+    `external-ids:iface-id=${demoPort}`,
+    `external-ids:quorate-address=${demoAddress}/24`,
+  ];
   return [
-    procedureStep('leftover', `Check that the demo's ${demo} does not keep ${own}`, async (operator) => {
-      const found = await operator.run(vsctl('--bare', '--columns=name', 'find', 'interface', ...asDeployed));
-      if (found === '') return 'It is not there any more.';
-      await operator.run(vsctl('--if-exists', 'del-port', 'br-int', demo));
+    procedureStep('leftover', `Check that the demo's ${demoPort} does not keep ${demoAddress}`, async (operator) => {
+      const interfaceName = await operator.run(vsctl('--bare', '--columns=name', 'find', 'interface', ...asDeployed));
+      if (interfaceName === '') return 'It is not there any more.';
+      await operator.run(vsctl('--if-exists', 'del-port', 'br-int', demoPort));
       return 'It had no port any more, and was removed.';
     }),
   ];
 }
 
-/** The images of earlier versions give a workload its address, but no routes. */
+/**
+ * A step that checks that the node's image can route workloads. The images of earlier versions give a workload its
+ * address, but no routes.
+ */
 function routesStep(node: string): Step {
   return commandsStep(
     'routes',

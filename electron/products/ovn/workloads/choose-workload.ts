@@ -6,7 +6,7 @@ import { listed } from '../../../../shared/text/sentences.ts';
 import { contains, hostsOf, isAddress, isHostAddress, isIpv6, subnetOf } from '../../../lib/ip.ts';
 import type { Workload } from './workload.ts';
 
-/** The settings of the action. Empty: choose one. */
+/** The settings of the action `add-workload`. An empty name or address is chosen automatically. */
 export interface Wish {
   readonly node: string;
   readonly onSwitch: string;
@@ -15,129 +15,153 @@ export interface Wish {
 }
 
 /**
- * Completes what the user has left open. A port that exists and is not bound keeps its addresses.
- * @param again this is a retry, so the port may already be on this node
+ * Resolves the user's request into a workload, choosing the name and address if they are left open. A port that exists
+ * and is not bound keeps its addresses, and is returned as `known`.
+ * @param isRetry whether this is a retry, so that the port may already be on this node
  * @throws LabError 'input/*'
  */
 export function chooseWorkload(
   logical: LogicalView,
-  wish: Wish,
-  again: boolean,
+  request: Wish,
+  isRetry: boolean,
 ): Workload & { readonly onSwitch: string; readonly known: LogicalPortView | null } {
-  const { node } = wish;
-  const onSwitch = switchNamed(logical, wish.onSwitch);
+  const { node } = request;
+  const onSwitch = resolveSwitchName(logical, request.onSwitch);
   const ports = logical.ports.filter(({ parent }) => parent === onSwitch);
-  const name = wish.name === '' ? freeName(logical, wish.onSwitch) : portNamed(logical, ports, wish.name);
+  const name =
+    request.name === '' ? chooseFreeName(logical, request.onSwitch) : resolvePortName(logical, ports, request.name);
   const known = logical.ports.find((port) => port.name === name);
-  if (known !== undefined) checkFree(logical, known, { ...wish, onSwitch }, again);
-  const isOnlyIpv6 = known !== undefined && ipv4Of(known).length === 0 && ipv6Of(known).length > 0;
-  const ipsOf = isOnlyIpv6 ? ipv6Of : ipv4Of;
-  const routers = ports.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer)).flatMap(ipsOf);
-  const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(ipsOf)].map(withoutLength);
-  const [own = ''] = known === undefined ? [] : ipsOf(known);
-  if (own !== '' && wish.address !== '' && withoutLength(wish.address) !== withoutLength(own))
-    throw invalid('address', `${wish.name} already has the address ${own}.`, 'Leave the address empty.');
+  if (known !== undefined) checkFree(logical, known, { ...request, onSwitch }, isRetry);
+  const isOnlyIpv6 = known !== undefined && listIpv4(known).length === 0 && listIpv6(known).length > 0;
+  const listIps = isOnlyIpv6 ? listIpv6 : listIpv4;
+  const routers = ports.flatMap(({ peer }) => logical.ports.filter((port) => port.name === peer)).flatMap(listIps);
+  const taken = [...routers, ...ports.filter((port) => port !== known).flatMap(listIps)].map(withoutLength);
+  const [existingAddress = ''] = known === undefined ? [] : listIps(known);
+  if (
+    existingAddress !== '' &&
+    request.address !== '' &&
+    withoutLength(request.address) !== withoutLength(existingAddress)
+  )
+    throw invalid('address', `${request.name} already has the address ${existingAddress}.`, 'Leave the address empty.');
   const address = isOnlyIpv6
-    ? withLength(own, routers, 64)
-    : addressOf(wish.address || own, routers, taken, wish.onSwitch);
+    ? withLength(existingAddress, routers, 64)
+    : resolveAddress(request.address || existingAddress, routers, taken, request.onSwitch);
   const gateway =
     routers.map((router) => (contains(router, withoutLength(address)) ? withoutLength(router) : null)).find(Boolean) ??
     null;
-  const mac = known && wordsOf(known).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
+  const mac = known && listAddressTokens(known).find((word) => /^([\da-f]{2}:){5}[\da-f]{2}$/i.test(word));
   if (known !== undefined && mac === undefined && !known.addresses.includes('unknown'))
     throw invalid(
       'name',
-      `${wish.name} has no MAC address, so OVN would send it nothing.`,
+      `${request.name} has no MAC address, so OVN would send it nothing.`,
       'Set one with `ovn-nbctl lsp-set-addresses`, or choose another name.',
     );
   return { name, node, mac: mac ?? macOf(withoutLength(address)), address, gateway, onSwitch, known: known ?? null };
 }
 
 const isIpv4 = (address: string) => isAddress(withoutLength(address)) && !isIpv6(address);
-const wordsOf = ({ addresses, dynamic = '' }: LogicalPortView) => [...addresses, dynamic].join(' ').split(/\s+/);
-const ipv4Of = (port: LogicalPortView) => wordsOf(port).filter(isIpv4);
-const ipv6Of = (port: LogicalPortView) =>
-  wordsOf(port).filter((word) => isAddress(withoutLength(word)) && isIpv6(word));
+const listAddressTokens = ({ addresses, dynamic = '' }: LogicalPortView) =>
+  [...addresses, dynamic].join(' ').split(/\s+/);
+const listIpv4 = (port: LogicalPortView) => listAddressTokens(port).filter(isIpv4);
+const listIpv6 = (port: LogicalPortView) =>
+  listAddressTokens(port).filter((word) => isAddress(withoutLength(word)) && isIpv6(word));
 
-/** An address with the prefix length of its router, unless it has its own. */
-function withLength(address: string, routers: readonly string[], usual: number): string {
-  const length = routers.find((router) => contains(router, address))?.split('/')[1] ?? usual;
+/** Adds a prefix length to an address that has none: that of its router, or else the default. */
+function withLength(address: string, routers: readonly string[], defaultLength: number): string {
+  const length = routers.find((router) => contains(router, address))?.split('/')[1] ?? defaultLength;
   return address.includes('/') ? address : `${address}/${length}`;
 }
 
-/** The name in OVN of the switch that has this name, there or for its owner. */
-function switchNamed({ switches }: LogicalView, name: string): string {
+/** Resolves the name or alias of a switch to its name in OVN. */
+function resolveSwitchName({ switches }: LogicalView, name: string): string {
   const named = switches.filter((one) => one.name === name);
-  const found = named.length > 0 ? named : switches.filter(({ alias }) => alias === name);
+  const matches = named.length > 0 ? named : switches.filter(({ alias }) => alias === name);
   const fix =
     named.length > 0
       ? 'Rename one of them.'
       : `Choose ${listed(
-          found.map((one) => one.name),
+          matches.map((one) => one.name),
           'or',
         )}.`;
-  if (found.length > 1) throw invalid('switch', `${found.length} switches have the name ${name}.`, fix);
-  if (found[0] !== undefined) return found[0].name;
-  const all = switches.map((one) => one.alias ?? one.name);
-  const names = all.filter((one) => one !== '' && all.indexOf(one) === all.lastIndexOf(one)).slice(0, 8);
+  if (matches.length > 1) throw invalid('switch', `${matches.length} switches have the name ${name}.`, fix);
+  if (matches[0] !== undefined) return matches[0].name;
+  const displayNames = switches.map((one) => one.alias ?? one.name);
+  const names = displayNames
+    .filter((one) => one !== '' && displayNames.indexOf(one) === displayNames.lastIndexOf(one))
+    .slice(0, 8);
   throw new LabError('input/unknown', `There is no switch "${name}".`, {
     field: 'settings.switch',
     fix: names.length === 0 ? 'Create one with `ovn-nbctl ls-add`.' : `Choose e.g. ${listed(names, 'or')}.`,
   });
 }
 
-/** The same for a port. A name that no port has is that of a new one. @param own the ports of the switch */
-function portNamed({ ports }: LogicalView, own: readonly LogicalPortView[], name: string): string {
+/**
+ * Resolves the name or alias of a port to its name in OVN. A name that no port has is that of a new port.
+ * @param switchPorts the ports of the chosen switch
+ */
+function resolvePortName({ ports }: LogicalView, switchPorts: readonly LogicalPortView[], name: string): string {
   if (ports.some((one) => one.name === name)) return name;
-  const found = own.filter(({ alias }) => alias === name).map((one) => one.name);
-  if (found.length > 1)
-    throw invalid('name', `${found.length} ports have the name ${name}.`, `Choose ${listed(found, 'or')}.`);
-  return found[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
+  const matches = switchPorts.filter(({ alias }) => alias === name).map((one) => one.name);
+  if (matches.length > 1)
+    throw invalid('name', `${matches.length} ports have the name ${name}.`, `Choose ${listed(matches, 'or')}.`);
+  return matches[0] ?? ports.find(({ alias }) => alias === name)?.name ?? name;
 }
 
 function checkFree(
   { switches }: LogicalView,
   { name, alias = name, parent, type, node, childOf }: LogicalPortView,
-  wish: Wish,
-  again: boolean,
+  request: Wish,
+  isRetry: boolean,
 ): void {
   const problem =
-    parent !== wish.onSwitch
+    parent !== request.onSwitch
       ? `is a port of ${switches.find((one) => one.name === parent)?.alias ?? parent}`
       : type !== ''
         ? `is a port of the type ${type}`
-        : node !== null && childOf === undefined && !(again && node === wish.node)
+        : node !== null && childOf === undefined && !(isRetry && node === request.node)
           ? `is already on ${node}`
           : null;
   if (problem !== null)
     throw new LabError('input/taken', `${alias} ${problem}.`, { field: 'settings.name', fix: 'Choose another name.' });
 }
 
-function freeName({ ports }: LogicalView, onSwitch: string): string {
+function chooseFreeName({ ports }: LogicalView, onSwitch: string): string {
   const names = new Set(ports.map(({ name }) => name));
   let number = 1;
   while (names.has(`${onSwitch}-${number}`)) number += 1;
   return `${onSwitch}-${number}`;
 }
 
-/** Without a router nothing says how large a subnet is. It is then taken to be a /24. */
-function addressOf(wanted: string, routers: readonly string[], taken: readonly string[], onSwitch: string): string {
-  if (wanted === '') {
+/**
+ * Validates the requested IPv4 address, or chooses a free one. Without a router nothing shows how large the subnet is,
+ * so it is taken to be a /24.
+ */
+function resolveAddress(
+  requestedAddress: string,
+  routers: readonly string[],
+  taken: readonly string[],
+  onSwitch: string,
+): string {
+  if (requestedAddress === '') {
     const subnet = subnetOf(routers[0] ?? `${taken[0]}/24`);
     if (subnet === null)
       throw invalid('address', `Nothing on ${onSwitch} has an IPv4 address yet.`, 'Give one, e.g. 10.3.0.10/24.');
     for (const host of hostsOf(subnet)) if (!taken.includes(host)) return `${host}/${subnet.split('/')[1]}`;
     throw invalid('address', `${subnet} has no free address.`);
   }
-  const address = withLength(wanted, routers, 24);
+  const address = withLength(requestedAddress, routers, 24);
   if (!isIpv4(address) || subnetOf(address) === null)
-    throw invalid('address', `"${wanted}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
+    throw invalid('address', `"${requestedAddress}" is no IPv4 address.`, 'Write it like 10.3.0.10 or 10.3.0.10/24.');
   if (!isHostAddress(address))
     throw invalid('address', `${withoutLength(address)} is the network or broadcast address of ${subnetOf(address)}.`);
-  if (!wanted.includes('/') && routers.length > 0 && !routers.some((router) => contains(router, wanted)))
+  if (
+    !requestedAddress.includes('/') &&
+    routers.length > 0 &&
+    !routers.some((router) => contains(router, requestedAddress))
+  )
     throw invalid(
       'address',
-      `${wanted} is not in ${listed(
+      `${requestedAddress} is not in ${listed(
         routers.flatMap((router) => subnetOf(router) ?? []),
         'or',
       )}, so no router could reach it.`,

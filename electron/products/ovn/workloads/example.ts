@@ -8,7 +8,7 @@ import type { OvnLab, OvnPlace } from '../info.ts';
 import { withQuickArp } from './quick-arp.ts';
 import { installedCommand, logicalPort, plugCommands, type Prefix, type Workload } from './workload.ts';
 
-/** Whether a lab is deployed with the network of {@link exampleSteps}. */
+/** The lab setting that deploys the routed example network of {@link exampleNetworkSteps}. */
 export const exampleParameter: Parameter = {
   key: 'example',
   title: 'Routed example network',
@@ -22,8 +22,8 @@ const subnets = { web: '10.1.0', db: '10.2.0', public: '203.0.113' } as const;
 type Switch = keyof typeof subnets;
 
 /**
- * Name, switch, last byte of the address, and the index of its node. The first gateway is on a node that no ping
- * between `web-1` and `outside` needs.
+ * Each workload's name, switch, last byte of its address, and the index of its node. They are placed so that the first
+ * gateway is on a node that no ping between `web-1` and `outside` needs.
  */
 const workloads: readonly (readonly [string, Switch, number, number])[] = [
   ['web-1', 'web', 11, 0],
@@ -32,13 +32,16 @@ const workloads: readonly (readonly [string, Switch, number, number])[] = [
   ['outside', 'public', 10, 2],
 ];
 
-const words = (line: string) => ['--', ...line.split(' ')];
+const toCommandArgs = (line: string) => ['--', ...line.split(' ')];
 
-/** Creates the example network, or what is missing of it. Empty for a lab without that setting. */
+/**
+ * Plans the creation of the example network, or of what is missing of it. Returns no steps for a lab without that
+ * setting.
+ */
 export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: readonly OvnPlace[]): readonly Step[] {
   if (request.settings['example'] !== true) return [];
   const nodeAt = (index: number) => places[index % places.length]?.node ?? '';
-  const all = workloads.map(([name, onSwitch, host, index]) => {
+  const placedWorkloads = workloads.map(([name, onSwitch, host, index]) => {
     const address = `${subnets[onSwitch]}.${host}`;
     const workload: Workload = {
       name,
@@ -50,18 +53,22 @@ export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: 
     return { onSwitch, workload };
   });
   const gateways = [...new Set([1, 2, 0].map(nodeAt))];
-  const nbctl = (...rest: readonly string[]) => on(nodeAt(0), `${prefix}ovn-nbctl`, '--timeout=20', ...rest);
+  const nbctl = (...args: readonly string[]) => on(nodeAt(0), `${prefix}ovn-nbctl`, '--timeout=20', ...args);
   const network = [
     nbctl('--may-exist', 'lr-add', 'edge'),
     ...(['web', 'db', 'public'] as const).map((name) =>
       nbctl(
         ...routedSwitch(name),
-        ...all.filter(({ onSwitch }) => onSwitch === name).flatMap(({ workload }) => logicalPort(name, workload)),
+        ...placedWorkloads
+          .filter(({ onSwitch }) => onSwitch === name)
+          .flatMap(({ workload }) => logicalPort(name, workload)),
       ),
     ),
     nbctl(
-      ...gateways.flatMap((node, index) => words(`lrp-set-gateway-chassis edge-public ${node} ${30 - 10 * index}`)),
-      ...words(`--may-exist lr-nat-add edge snat ${subnets.public}.1 ${subnets.web}.0/24`),
+      ...gateways.flatMap((node, index) =>
+        toCommandArgs(`lrp-set-gateway-chassis edge-public ${node} ${30 - 10 * index}`),
+      ),
+      ...toCommandArgs(`--may-exist lr-nat-add edge snat ${subnets.public}.1 ${subnets.web}.0/24`),
     ),
     nbctl(
       ...acl('db-postgres', 1002, `ip4.src == ${subnets.web}.0/24 && tcp.dst == 5432`, 'allow-related'),
@@ -69,13 +76,13 @@ export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: 
       ...acl('db-default', 1001, 'ip', 'drop'),
     ),
   ];
-  const plugs = [...new Set(all.map(({ workload }) => workload.node))].map((node) =>
-    all
+  const plugs = [...new Set(placedWorkloads.map(({ workload }) => workload.node))].map((node) =>
+    placedWorkloads
       .filter(({ workload }) => workload.node === node)
       .flatMap(({ workload }) => [...plugCommands(request, prefix, workload), installedCommand(prefix, workload)]),
   );
-  // A ping to a workload on the same node would not leave its kernel.
-  const targets = all.filter(({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0));
+  // Only workloads on other nodes are pinged, because a ping to one on the same node would not leave its kernel.
+  const targets = placedWorkloads.filter(({ onSwitch, workload }) => onSwitch !== 'web' && workload.node !== nodeAt(0));
   const addresses = [`${subnets.web}.1`, ...targets.map(({ workload }) => withoutLength(workload.address))];
   const pings = addresses.map((address) =>
     on(nodeAt(0), 'ping', '-q', '-c', '1', '-i', '0.05', '-w', '30', '-I', 'web-1', address),
@@ -83,7 +90,8 @@ export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: 
   return [
     commandsStep('example', 'Create the example network', [network], { timeout: 90_000, busy: hasNoLeader }),
     commandsStep('example-workloads', 'Connect its workloads', plugs, { timeout: 90_000 }),
-    // In a lab that has been in use, its user may have added ACLs, and a failure undoes the run.
+    // Only a new lab is tested. In one that has been in use, the user may have added ACLs, and a failure would roll
+    // back the run.
     ...(view === null
       ? [
           commandsStep('example-packet', 'Ping through its router', [withQuickArp(nodeAt(0), 'web-1', 30, pings)], {
@@ -103,12 +111,12 @@ function routedSwitch(name: Switch): readonly string[] {
     `lsp-set-type ${name}-edge router`,
     `lsp-set-addresses ${name}-edge router`,
     `lsp-set-options ${name}-edge router-port=edge-${name}`,
-  ].flatMap(words);
+  ].flatMap(toCommandArgs);
 }
 
-/** An ACL for packets to the database. */
+/** Returns the arguments that add an ACL for packets to the database workload. */
 const acl = (name: string, priority: number, match: string, action: string) => [
-  ...words(`--may-exist --name=${name} acl-add db to-lport ${priority}`),
+  ...toCommandArgs(`--may-exist --name=${name} acl-add db to-lport ${priority}`),
   `outport == "db-1" && ${match}`,
   action,
 ];

@@ -3,20 +3,21 @@ import type { NodeCommand } from '../../../core/steps/step.ts';
 import { on } from '../../../core/recipes/commands.ts';
 
 /**
- * Bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's
+ * The bytes that a tunnel adds to a workload's packet: IPv4 20, UDP 8, Geneve 8, OVN's option 8, and the workload's
  * Ethernet header 14.
  */
-const overhead = 58;
+const tunnelOverheadBytes = 58;
 
 /**
- * Leaves room for the tunnel in the packets of all workloads of a node. Otherwise pings work, but TCP hangs at its
- * first full segment. Open vSwitch gives the smallest MTU of a bridge to each internal port without its own
- * `mtu_request` (ovs-vswitchd.conf.db(5)), so this also covers ports that exist already or are made by hand. Only the
- * node knows the MTU of its networks: on an Incus cluster, an administrator chose it.
+ * Builds a command that lowers the MTU of all workloads of a node, to leave room for the tunnel headers. Otherwise
+ * pings work, but TCP hangs at its first full segment. Open vSwitch gives the smallest MTU of a bridge to each internal
+ * port without its own `mtu_request` (ovs-vswitchd.conf.db(5)), so this also covers ports that exist already or are
+ * made by hand. The MTU is computed in the node, because only it knows the MTU of its networks: on an Incus cluster, an
+ * administrator chose it.
  * @param before other commands of ovs-vsctl for the same transaction, ending with `--`
  */
 export function mtuCommand(node: string, vsctl = 'ovs-vsctl', before: readonly string[] = []): NodeCommand {
   const smallest = '$(sort -n /sys/class/net/eth[0-9]*/mtu | head -n 1)';
   const set = shellLine([vsctl, '--timeout=20', ...before, 'set', 'interface', 'br-int']);
-  return on(node, 'sh', '-c', `${set} mtu_request=$((${smallest} - ${overhead}))`);
+  return on(node, 'sh', '-c', `${set} mtu_request=$((${smallest} - ${tunnelOverheadBytes}))`);
 }

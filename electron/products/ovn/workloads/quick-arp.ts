@@ -1,21 +1,30 @@
 import { on } from '../../../core/recipes/commands.ts';
 import type { NodeCommand } from '../../../core/steps/step.ts';
 
-/** Milliseconds between two ARP requests, and their number: the defaults in arp(7). */
-const usual = { pause: 1000, requests: 3 };
-const quickPause = 20;
+/** The kernel's defaults for the interval between two ARP requests, and for their number (arp(7)). */
+const arpDefaults = { intervalMs: 1000, requests: 3 };
+const quickIntervalMs = 20;
 
 /**
- * Lets a new port repeat its ARP requests quickly while these pings run, each for at most `seconds`. ovn-controller can
- * set `ovn-installed` before it has the flows that answer ARP, and the kernel would only ask again after a second.
+ * Wraps pings in commands that make a new port repeat its ARP requests quickly, and restore the defaults afterwards.
+ * ovn-controller can set `ovn-installed` before it has the flows that reply to ARP, and the kernel would only retry
+ * after a second.
+ * @param timeoutSeconds how long each ping may take
  */
 export function withQuickArp(
   node: string,
   device: string,
-  seconds: number,
+  timeoutSeconds: number,
   pings: readonly NodeCommand[],
 ): readonly NodeCommand[] {
-  const repeat = ({ pause, requests }: typeof usual) =>
-    on(node, ...`ip ntable change name arp_cache dev ${device} retrans ${pause} mcast_probes ${requests}`.split(' '));
-  return [repeat({ pause: quickPause, requests: (seconds * 1000) / quickPause }), ...pings, repeat(usual)];
+  const configureArp = ({ intervalMs, requests }: typeof arpDefaults) =>
+    on(
+      node,
+      ...`ip ntable change name arp_cache dev ${device} retrans ${intervalMs} mcast_probes ${requests}`.split(' '),
+    );
+  return [
+    configureArp({ intervalMs: quickIntervalMs, requests: (timeoutSeconds * 1000) / quickIntervalMs }),
+    ...pings,
+    configureArp(arpDefaults),
+  ];
 }

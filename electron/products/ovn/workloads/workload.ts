@@ -7,7 +7,7 @@ import { on } from '../../../core/recipes/commands.ts';
 import { datapathOf } from '../datapath.ts';
 import { mtuCommand } from './mtu.ts';
 
-/** What stands before the names of OVN's programs in a recipe: `microovn.` or nothing. */
+/** The prefix of OVN's program names in a recipe: `microovn.` or none. */
 export type Prefix = '' | 'microovn.';
 
 /** A port of a logical switch that is an interface of a node, in place of a virtual machine. */
@@ -15,31 +15,40 @@ export interface Workload {
   readonly name: string;
   readonly node: string;
   readonly mac: string;
-  /** With prefix length. */
+  /** The IP address, with its prefix length. */
   readonly address: string;
   /** The address of its router, if the switch has one. */
   readonly gateway: string | null;
-  /** See `LogicalPortView.interfaceVersion`. */
+  /** The `iface-id-ver` that the logical port requires of its interface (see `LogicalPortView.interfaceVersion`). */
   readonly version?: string | undefined;
 }
 
-/** Linux allows 15 characters, and these names belong to the node itself or to Open vSwitch. */
-const usable = /^(?!eth\d|lo$|provider$|provider-wire$|br-|ovs-|ovn-|genev|vxlan|all$|default$)[a-z\d][\w-]{0,14}$/i;
+/**
+ * Matches the names that a workload's interface can have. Linux allows 15 characters, and the excluded names belong to
+ * the node itself or to Open vSwitch.
+ */
+const validInterfaceName =
+  /^(?!eth\d|lo$|provider$|provider-wire$|br-|ovs-|ovn-|genev|vxlan|all$|default$)[a-z\d][\w-]{0,14}$/i;
 
-/** The name of a workload's interface: its own if possible. */
+/**
+ * Returns the name of a workload's interface: the workload's own name if possible, otherwise one derived from its hash.
+ */
 export const interfaceOf = (name: string): string =>
-  usable.test(name) ? name : `tap-${createHash('sha256').update(name).digest('hex').slice(0, 10)}`;
+  validInterfaceName.test(name) ? name : `tap-${createHash('sha256').update(name).digest('hex').slice(0, 10)}`;
 
-/** The words for `ovn-nbctl` that create its logical port, if that does not exist. */
+/** Returns the arguments of `ovn-nbctl` that create a workload's logical port, if it does not exist. */
 export function logicalPort(onSwitch: string, { name, mac, address }: Workload): readonly string[] {
   const addresses = `${mac} ${withoutLength(address)}`;
   return ['--', '--may-exist', 'lsp-add', onSwitch, name, '--', 'lsp-set-addresses', name, addresses];
 }
 
-/** ovs-vsctl needs quotes around the colons of IPv6. */
+/** Quotes an IPv6 address, because ovs-vsctl needs quotes around its colons. */
 const quoted = (address: string) => (isIpv6(address) ? `"${address}"` : address);
 
-/** Creates its interface. The node reads the `quorate-` keys at each start, and sets the address and the routes. */
+/**
+ * Builds the commands that create a workload's interface. The node reads the `quorate-` keys at each start, and sets
+ * the address and the routes.
+ */
 export function plugCommands(request: LabRequest, prefix: Prefix, workload: Workload): readonly NodeCommand[] {
   const { name, node, mac, address, gateway, version } = workload;
   const device = interfaceOf(name);
@@ -69,7 +78,7 @@ export function plugCommands(request: LabRequest, prefix: Prefix, workload: Work
   ];
 }
 
-/** Waits until ovn-controller has bound its port and installed the flows. */
+/** Builds a command that waits until ovn-controller has bound a workload's port and installed the flows. */
 export const installedCommand = (prefix: Prefix, { name, node }: Workload): NodeCommand =>
   on(
     node,

@@ -6,16 +6,16 @@ import { readLines } from '../../../../core/recipes/log-file.ts';
 import { pacemakerLog } from '../logs.ts';
 import { resourceOf, type Failure } from './crm-mon.ts';
 
-/** Milliseconds for the search in a log. */
-const searchLimit = 10_000;
+/** The timeout of a search in a log. */
+const searchTimeoutMs = 10_000;
 
 /**
- * The line in Pacemaker's log for each failed action. The log is searched once for each: the recovery writes so much
- * that the line is soon far from its end. The agent's own output is no cause, because OVN's agent also prints errors
- * when it succeeds.
+ * Finds the line in Pacemaker's log for each failed resource action, for warnings to quote. The whole log is searched
+ * once per failure, because the recovery writes so much that the line is soon far from the end. The agent's own output
+ * is not used as a cause, because OVN's agent also prints errors when it succeeds.
  */
 export class FailureLines implements Part {
-  /** Undefined while it is searched, null if there is none. */
+  /** The log line of each failure: undefined while the search runs, null if there is none. */
   #lines = new Map<string, Quote | null | undefined>();
   readonly #closing = new AbortController();
 
@@ -25,34 +25,40 @@ export class FailureLines implements Part {
     return [...this.#lines.values()].includes(undefined);
   }
 
-  /** @param failures all that Pacemaker lists now */
+  /**
+   * Starts a search for each new failure, and forgets those that are gone.
+   * @param failures all that Pacemaker currently lists
+   */
   see(failures: readonly Failure[]): void {
     const known = this.#lines;
-    this.#lines = new Map(failures.map((failure) => [keyOf(failure), known.get(keyOf(failure))]));
-    for (const failure of failures.filter((one) => !known.has(keyOf(one)))) void this.#search(failure);
+    this.#lines = new Map(failures.map((failure) => [getFailureKey(failure), known.get(getFailureKey(failure))]));
+    for (const failure of failures.filter((one) => !known.has(getFailureKey(one)))) void this.#search(failure);
   }
 
-  /** Null if it is not known. */
-  readonly of = (failure: Failure): Quote | null => this.#lines.get(keyOf(failure)) ?? null;
+  /** Returns the log line of a failure, or null if it is not known. */
+  readonly of = (failure: Failure): Quote | null => this.#lines.get(getFailureKey(failure)) ?? null;
 
   close(): void {
     this.#closing.abort();
   }
 
   async #search(failure: Failure): Promise<void> {
-    const line = failureLine(failure, await this.#results(failure), this.lab.now());
-    if (!this.#lines.has(keyOf(failure))) return;
-    this.#lines.set(keyOf(failure), line);
+    const line = failureLine(failure, await this.#grepResults(failure), this.lab.now());
+    if (!this.#lines.has(getFailureKey(failure))) return;
+    this.#lines.set(getFailureKey(failure), line);
     this.lab.changed();
   }
 
-  /** Empty if the node cannot be asked. The warning then quotes what `crm_mon` says. */
-  async #results(failure: Failure): Promise<string> {
+  /**
+   * Returns the log lines with results of the failed resource's operations. Returns an empty string if the node cannot
+   * be queried; the warning then quotes what `crm_mon` reports.
+   */
+  async #grepResults(failure: Failure): Promise<string> {
     const id = this.lab.nodes.named(failure.node)?.id;
     if (id === undefined) return '';
-    const words = ['grep', '-F', `operation for ${resourceOf(failure)} on ${failure.node}: `, pacemakerLog.path];
+    const argv = ['grep', '-F', `operation for ${resourceOf(failure)} on ${failure.node}: `, pacemakerLog.path];
     try {
-      return (await this.lab.engine.exec(id, words, { timeout: searchLimit, signal: this.#closing.signal })).stdout;
+      return (await this.lab.engine.exec(id, argv, { timeout: searchTimeoutMs, signal: this.#closing.signal })).stdout;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       return '';
@@ -60,12 +66,12 @@ export class FailureLines implements Part {
   }
 }
 
-const keyOf = ({ node, key, call, at }: Failure): string => `${node} ${key} ${call} ${at}`;
+const getFailureKey = ({ node, key, call, at }: Failure): string => `${node} ${key} ${call} ${at}`;
 
 /**
- * The last of these lines that is about a failure. The controller of Pacemaker 2.1 logs `Result of monitor operation
- * for ovndb_servers on node-2: not running | … call=22 key=ovndb_servers_monitor_15000 rc=7`. A recurring action has
- * the same call each time.
+ * Finds the last of these log lines that reports this failure. The controller of Pacemaker 2.1 logs `Result of monitor
+ * operation for ovndb_servers on node-2: not running | … call=22 key=ovndb_servers_monitor_15000 rc=7`. Successful
+ * results are skipped, because a recurring action has the same call number each time.
  */
 export function failureLine({ node, key, call }: Failure, results: string, now: number): Quote | null {
   const line = readLines(results, pacemakerLog, { node, before: null, changedAt: now }).findLast(

@@ -10,7 +10,7 @@ import type { Millis } from '../../../../../shared/model/observed.ts';
 import type { Opinion } from './opinion.ts';
 import { corosync } from '../../traits.ts';
 
-/** How screens call Corosync's membership. */
+/** Declares Corosync's membership as a database of the lab, so that screens can show its votes and quorum. */
 export const membership = {
   id: 'corosync',
   title: 'Corosync membership',
@@ -19,43 +19,45 @@ export const membership = {
   ports: { peers: 5405 },
 } as const;
 
-/** What is known about one node's membership. */
+/** What is known about one node's Corosync membership. */
 export interface MembershipFacts {
   readonly node: string;
-  /** According to the engine. */
+  /** The node's state, as the engine reports it. */
   readonly state: NodeState;
-  /** The engine disconnected it from the network that Corosync uses. */
+  /** Whether the engine has disconnected it from the network that Corosync uses. */
   readonly cut: boolean;
   readonly answers: boolean;
   readonly asking: boolean;
   readonly lastAnswerAt: Millis | null;
-  /** The node's own view. The last one while it does not respond. */
+  /** The node's own view of the cluster. While it does not respond, this is the last known one. */
   readonly opinion: Opinion | null;
 }
 
 /**
- * The partition of each node, as that node sees it. Corosync has no leader. The node shown as leader is Pacemaker's
- * designated controller (DC), if the node itself says that it is the DC.
+ * Builds the `DatabaseView` of Corosync's membership, with each node's partition as that node sees it. Corosync has no
+ * leader. The node shown as leader is Pacemaker's designated controller (DC), if the node itself reports that it is the
+ * DC.
  */
-export function membershipView(all: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
-  const servers = knownServers(all);
+export function membershipView(nodeFacts: readonly MembershipFacts[], leaderlessSince: Millis | null): DatabaseView {
+  const servers = listKnownServers(nodeFacts);
   // Corosync's own number of needed votes is used, because with `two_node` one of two is enough (votequorum(5)).
-  const responding = all.filter(({ answers, opinion }) => answers && opinion?.corosync != null);
+  const responding = nodeFacts.filter(({ answers, opinion }) => answers && opinion?.corosync != null);
   const best = responding.find(({ opinion }) => opinion?.corosync?.quorate) ?? responding[0];
   const needed = best?.opinion?.corosync?.needed;
   // Only Pacemaker knows the DC. If it runs but responds on no node, the DC is unknown. That does not mean that there
   // is an election.
-  const noDc = !all.some(({ answers, opinion }) => answers && opinion?.pacemaker != null);
-  // If too few nodes respond to us, but Corosync on one of them has quorum, then its members are there and only respond
-  // late.
+  const isDcUnknown = !nodeFacts.some(({ answers, opinion }) => answers && opinion?.pacemaker != null);
+  // If too few nodes respond to Quorate, but Corosync on one of them has a quorum, then its members are present and
+  // only respond late.
   const present =
     best?.opinion?.corosync?.quorate === true && responding.length < (needed ?? 0) ? best.opinion.corosync.members : [];
-  // Neither is there one if the others name a DC whose own tools are slow or hang.
-  const isNamed = (node: string) => all.some(({ answers, opinion }) => answers && opinion?.pacemaker?.dc === node);
-  const replicas = all.map((facts): Replica => {
-    if ((noDc || isNamed(facts.node)) && facts.answers && facts.opinion?.silent.includes('pacemaker') === true)
-      return { ...replicaOf({ ...facts, answers: false }, servers), asking: true };
-    const replica = replicaOf(facts, servers);
+  // There is no election either if the other nodes name a DC whose own tools are slow or hang.
+  const isNamed = (node: string) =>
+    nodeFacts.some(({ answers, opinion }) => answers && opinion?.pacemaker?.dc === node);
+  const replicas = nodeFacts.map((facts): Replica => {
+    if ((isDcUnknown || isNamed(facts.node)) && facts.answers && facts.opinion?.silent.includes('pacemaker') === true)
+      return { ...buildReplica({ ...facts, answers: false }, servers), asking: true };
+    const replica = buildReplica(facts, servers);
     const isLate = replica.kind === 'unknown' && present.some(({ name }) => name === facts.node);
     return isLate ? { ...replica, observedAt: null, asking: true } : replica;
   });
@@ -70,8 +72,8 @@ export function membershipView(all: readonly MembershipFacts[], leaderlessSince:
 }
 
 /**
- * Under these policies, Pacemaker keeps the databases running without a quorum (`no-quorum-policy` in
- * pacemaker-schedulerd(7)).
+ * Returns how Pacemaker behaves without a quorum, for the policies that keep the databases running (`no-quorum-policy`
+ * in pacemaker-schedulerd(7)).
  */
 function withoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQuorum'> {
   if (policy === 'ignore') return { withoutQuorum: 'continues' };
@@ -79,14 +81,14 @@ function withoutQuorum(policy: string | undefined): Pick<DatabaseView, 'withoutQ
 }
 
 /**
- * All configured nodes, running or not. corosync-cfgtool only lists IDs, so the names come from the other tools. If
- * Corosync runs nowhere, the list is read from corosync.conf on the nodes that respond.
+ * Lists all configured nodes, running or not. corosync-cfgtool only lists ids, so the names come from the other tools.
+ * If Corosync runs nowhere, the list is read from the nodes' corosync.conf.
  */
-function knownServers(all: readonly MembershipFacts[]): readonly KnownServer[] {
+function listKnownServers(nodeFacts: readonly MembershipFacts[]): readonly KnownServer[] {
   const names = new Map<string, string>();
   const ids = new Set<string>();
-  const isRunning = all.some(({ answers, opinion }) => answers && opinion?.links != null);
-  for (const { answers, opinion } of all) {
+  const isRunning = nodeFacts.some(({ answers, opinion }) => answers && opinion?.links != null);
+  for (const { answers, opinion } of nodeFacts) {
     if (opinion === null) continue;
     for (const { id, name } of [
       ...opinion.configured,
@@ -100,21 +102,21 @@ function knownServers(all: readonly MembershipFacts[]): readonly KnownServer[] {
   }
   return [...ids].toSorted().map((id) => {
     const name = names.get(id) ?? null;
-    const node = all.find((one) => one.node === name)?.node ?? null;
+    const node = nodeFacts.find((one) => one.node === name)?.node ?? null;
     return { id, address: name ?? `nodeid ${id}`, node };
   });
 }
 
-function replicaOf(facts: MembershipFacts, servers: readonly KnownServer[]): Replica {
+function buildReplica(facts: MembershipFacts, servers: readonly KnownServer[]): Replica {
   const { node, answers, opinion, cut, asking } = facts;
-  const belongs = servers.some((server) => server.node === node);
+  const isConfigured = servers.some((server) => server.node === node);
   const corosync = opinion?.corosync ?? null;
   const dc = opinion?.pacemaker?.dc ?? null;
-  const own = corosync === null ? undefined : servers.find(({ id }) => id === corosync.nodeId);
+  const ownServer = corosync === null ? undefined : servers.find(({ id }) => id === corosync.nodeId);
   const leads = corosync === null ? null : dc === node;
   return replicaWith({
     node,
-    kind: kindOf(facts, leads === true, belongs),
+    kind: getKind(facts, leads === true, isConfigured),
     role: corosync === null ? null : leads === true ? 'DC' : 'member',
     status:
       corosync === null
@@ -130,27 +132,28 @@ function replicaOf(facts: MembershipFacts, servers: readonly KnownServer[]): Rep
     address: opinion?.links?.links[0]?.address ?? null,
     connections: (opinion?.links?.links ?? []).flatMap((link) =>
       link.nodes
-        .filter(({ id }) => id !== own?.id)
+        .filter(({ id }) => id !== ownServer?.id)
         .map(({ id, state }) => (state === 'connected' ? `->${id}` : `(->${id})`)),
     ),
-    // Empty if other nodes list this node but it has no configuration itself: pcs was interrupted between writing the
-    // files.
-    servers: corosync === null && (!belongs || opinion?.configured.length === 0) ? [] : servers,
+    // The list is empty if other nodes list this node but it has no configuration itself, i.e. pcs was interrupted
+    // between writing the files.
+    servers: corosync === null && (!isConfigured || opinion?.configured.length === 0) ? [] : servers,
     source: 'corosync-quorumtool, corosync-cfgtool and crm_mon',
     observedAt: facts.lastAnswerAt,
-    // If Corosync is stopped, a member does not respond, but a node outside the cluster has no Corosync.
-    answers: answers && (corosync !== null || !belongs),
+    // A member whose Corosync is stopped counts as not responding. A node outside the cluster needs no Corosync to
+    // count as responding.
+    answers: answers && (corosync !== null || !isConfigured),
     ...(cut ? { cut: true as const } : {}),
     ...(asking ? { asking: true as const } : {}),
   });
 }
 
-function kindOf({ state, answers, opinion }: MembershipFacts, leads: boolean, belongs: boolean): ReplicaKind {
+function getKind({ state, answers, opinion }: MembershipFacts, leads: boolean, isConfigured: boolean): ReplicaKind {
   if (state === 'paused') return 'frozen';
   if (state === 'stopped' || state === 'gone') return 'gone';
   if (state !== 'running' || !answers) return 'unknown';
   if (opinion === null || opinion.corosync === null) {
-    if (!belongs) return 'none';
+    if (!isConfigured) return 'none';
     return opinion?.stopped.includes('corosync') === true ? 'stopped' : 'unknown';
   }
   return leads ? 'leader' : 'voter';

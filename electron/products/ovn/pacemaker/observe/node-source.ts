@@ -6,70 +6,72 @@ import type { SourceOptions } from '../../../../core/observers/observed-lab.ts';
 import { PolledSource } from '../../../../core/observers/polled-source.ts';
 import { readOpinion, readReasons, type Opinion, type Reasons } from './opinion.ts';
 
-/** Milliseconds. Each question costs a node 45 ms of processor time, half of it for Corosync's tools. */
-const pace = {
-  /** A node that reports changes, but sent nothing for this long, is asked. */
+/**
+ * The intervals and timeouts for polling a node. Each poll costs the node 45 ms of processor time, half of it for
+ * Corosync's tools.
+ */
+const timingMs = {
+  /** A node that reports changes is polled if it has sent nothing for this long. */
   quiet: 5000,
-  /** Between two questions to a node that reports changes. */
+  /** The interval between two polls of a node that reports changes. */
   watched: 15_000,
-  /** Between two questions to a node that does not report changes, or does not respond. */
+  /** The interval between two polls of a node that does not report changes, or does not respond. */
   unwatched: 1000,
-  /** Time limit for an answer. Each of the three tools that the node runs for it has 3 s. */
-  answer: 10_000,
-  /** Time limit for the reasons. */
+  /** The timeout of a poll. Each of the three tools that the node runs for it has 3 s. */
+  response: 10_000,
+  /** The timeout of the request `why`, for the reasons of the placement. */
   why: 4000,
-  /** How long an answer waits for its reasons before it is shown without them. */
+  /** How long a response waits for its reasons before it is shown without them. */
   reasons: 500,
 };
+/** How long a plan waits for a response that is late or incomplete. After that, it is made without the response. */
+const lateResponseTimeoutMs = 15_000;
 /**
- * Milliseconds that a plan waits for an answer that is late or incomplete. After that, it is made without the answer.
+ * The minimum time between two polls after a change: `times` as long as the last poll took, but between `least` and
+ * `most` milliseconds.
  */
-const lateLimit = 15_000;
-/**
- * Milliseconds from one question to the next after a change: twice as long as the last question took, but within these
- * limits.
- */
-const gap = { times: 2, least: 250, most: 750 };
+const pollThrottle = { times: 2, least: 250, most: 750 };
 
 export interface NodeSourceOptions extends SourceOptions {
   /**
-   * The node reports a different membership. The others should then be asked too, because a node that hangs reports
-   * nothing.
+   * Called when the node reports a different membership. The others should then be polled too, because a node that
+   * hangs reports nothing.
    */
   readonly onMembers: () => void;
-  /** See `ObservedLab.confirmed`. */
+  /** Called when the node has only confirmed the previous state (see `ObservedLab.confirmed`). */
   readonly onConfirm: () => void;
 }
 
-/** Socket of `cluster-state` in the node image. */
+/** The socket of the service `cluster-state` in the node image. */
 const socket = '/run/cluster-state.sock';
 
 /**
- * One node's view of its cluster. `crm_mon` does not report changes, so `cluster-watch` in the node does: it sends a
- * line when something may have changed. The node is then asked, and also from time to time. The node with the best
- * report is also asked why resources run where they do, after each change.
+ * Observes one node's view of its Pacemaker cluster. `crm_mon` does not report changes, so `cluster-watch` in the node
+ * does: it sends a line when something may have changed. The node is polled then, and also at regular intervals. After
+ * each change, the node with the best report is also queried for the reasons, i.e. the configuration and scores that
+ * explain where resources run.
  */
 export class NodeSource extends PolledSource {
   #opinion: Opinion | null = null;
   #reasons: Reasons | null = null;
-  /** The last answer, without its times. */
-  #answer = '';
-  /** The answer that the reasons belong to. */
-  #explained = '';
-  /** The answer for which the reasons did not arrive in time. */
-  #unexplained = '';
-  #explains = false;
-  /** Something may have changed since the last question. */
-  #again = false;
-  #askedAt = Number.NEGATIVE_INFINITY;
-  #took = 0;
+  /** The last response, without its timestamps. */
+  #response = '';
+  /** The response that the reasons belong to. */
+  #explainedResponse = '';
+  /** The response for which the reasons did not arrive in time. */
+  #unexplainedResponse = '';
+  #requestsReasons = false;
+  /** Whether something may have changed since the last poll. */
+  #mayHaveChanged = false;
+  #polledAt = Number.NEGATIVE_INFINITY;
+  #lastPollMs = 0;
   #watch: NodeSocket | null = null;
-  #watches = false;
+  #isWatching = false;
   /** When `cluster-watch` last sent a line. */
   #watchedAt = Number.NEGATIVE_INFINITY;
-  /** Since when there was no complete answer. Null if the last one was complete. */
+  /** Since when there has been no complete response. Null if the last one was complete. */
   #lateSince: number | null = null;
-  /** The node has an older image without `cluster-watch`. */
+  /** Whether the node has an older image without `cluster-watch`. */
   #cannotWatch = false;
 
   constructor(private readonly options: NodeSourceOptions) {
@@ -81,42 +83,42 @@ export class NodeSource extends PolledSource {
     return this.options.node;
   }
 
-  /** From the last answer. It is kept while the node does not respond. */
+  /** The node's view of the cluster in its last response. It is kept while the node does not respond. */
   get opinion(): Opinion | null {
     return this.#opinion;
   }
 
-  /** The reasons for the current opinion. Null while they are not known. */
+  /** The reasons for the current view, or null while they are not known. */
   get reasons(): Reasons | null {
-    return this.#explained === this.#answer ? this.#reasons : null;
+    return this.#explainedResponse === this.#response ? this.#reasons : null;
   }
 
-  /** The reasons were requested and may still arrive. Plans wait for them. */
+  /** Whether the reasons were requested and may still arrive. Plans wait for them. */
   get explaining(): boolean {
-    return this.answers && this.#explains && this.#opinion?.pacemaker != null && !this.#isExplained();
+    return this.answers && this.#requestsReasons && this.#opinion?.pacemaker != null && !this.#isExplained();
   }
 
   /**
-   * The node did not respond completely, but may still do so. It is asked repeatedly, and plans wait up to a time
-   * limit.
+   * Whether the node has not responded completely, but may still do so. It is polled repeatedly, and plans wait for it
+   * up to a timeout.
    */
   get late(): boolean {
-    return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < lateLimit;
+    return this.open && this.#lateSince !== null && performance.now() - this.#lateSince < lateResponseTimeoutMs;
   }
 
   override get settled(): boolean {
     return !this.asking && !this.explaining && !this.late;
   }
 
-  /** Whether to ask for the reasons after each change. */
-  explain(wanted: boolean): void {
-    this.#explains = wanted;
-    if (wanted && this.#opinion?.pacemaker != null && this.#explained !== this.#answer) this.news();
+  /** Sets whether the reasons are requested after each change. */
+  explain(isEnabled: boolean): void {
+    this.#requestsReasons = isEnabled;
+    if (isEnabled && this.#opinion?.pacemaker != null && this.#explainedResponse !== this.#response) this.news();
   }
 
-  /** Something may have changed. Asks as soon as this does not put too much load on the node. */
+  /** Notes that something may have changed, and polls as soon as that does not put too much load on the node. */
   news(): void {
-    this.#again = true;
+    this.#mayHaveChanged = true;
     this.pollLater();
   }
 
@@ -126,24 +128,24 @@ export class NodeSource extends PolledSource {
   }
 
   protected async ask(): Promise<void> {
-    this.#again = false;
-    this.#askedAt = performance.now();
+    this.#mayHaveChanged = false;
+    this.#polledAt = performance.now();
     if (this.#watch === null && !this.#cannotWatch) this.#openWatch();
     try {
-      const report = await this.#question('state', pace.answer);
-      const answer = withoutTimes(report);
-      const opinion = answer === this.#answer ? this.#opinion : readOpinion(report);
-      const explains = this.#explains || this.#opinion === null;
-      if (explains && opinion?.pacemaker != null && this.#explained !== answer) {
-        // They are shown together, unless crm_simulate takes long.
-        const stop = nodeTimers.after(pace.reasons, () => {
-          this.#take(answer, opinion);
+      const report = await this.#request('state', timingMs.response);
+      const response = withoutTimes(report);
+      const opinion = response === this.#response ? this.#opinion : readOpinion(report);
+      const explains = this.#requestsReasons || this.#opinion === null;
+      if (explains && opinion?.pacemaker != null && this.#explainedResponse !== response) {
+        // The response and its reasons are shown together, unless crm_simulate takes long.
+        const stop = nodeTimers.after(timingMs.reasons, () => {
+          this.#acceptResponse(response, opinion);
           this.heard();
           if (this.open) this.options.onChange();
         });
-        await this.#readReasons(answer).finally(stop);
+        await this.#readReasons(response).finally(stop);
       }
-      this.#take(answer, opinion);
+      this.#acceptResponse(response, opinion);
       this.heard();
       this.#noteLate(opinion !== null && opinion.silent.length > 0);
     } catch (error) {
@@ -152,7 +154,7 @@ export class NodeSource extends PolledSource {
       this.silent();
       this.#noteLate(true);
     } finally {
-      this.#took = performance.now() - this.#askedAt;
+      this.#lastPollMs = performance.now() - this.#polledAt;
     }
   }
 
@@ -161,55 +163,60 @@ export class NodeSource extends PolledSource {
   }
 
   protected pause(): number {
-    return Math.max(0, (this.#again ? this.#due() : this.#usual()) - performance.now());
+    return Math.max(
+      0,
+      (this.#mayHaveChanged ? this.#getEarliestPollTime() : this.#getRegularPollTime()) - performance.now(),
+    );
   }
 
-  /** When it is asked again if nothing changes. */
-  #usual(): number {
-    if (!this.answers || !this.#watches || this.#lateSince !== null) return this.#askedAt + pace.unwatched;
-    return Math.min(this.#askedAt + pace.watched, Math.max(this.#askedAt, this.#watchedAt) + pace.quiet);
+  /** Returns when the next poll is due if nothing changes. */
+  #getRegularPollTime(): number {
+    if (!this.answers || !this.#isWatching || this.#lateSince !== null) return this.#polledAt + timingMs.unwatched;
+    return Math.min(this.#polledAt + timingMs.watched, Math.max(this.#polledAt, this.#watchedAt) + timingMs.quiet);
   }
 
-  /** When it may be asked again after a change. */
-  #due(): number {
-    return this.#askedAt + Math.min(gap.most, Math.max(gap.least, gap.times * this.#took));
+  /** Returns the earliest time of the next poll after a change. */
+  #getEarliestPollTime(): number {
+    return (
+      this.#polledAt + Math.min(pollThrottle.most, Math.max(pollThrottle.least, pollThrottle.times * this.#lastPollMs))
+    );
   }
 
   #noteLate(late: boolean): void {
-    this.#lateSince = late ? (this.#lateSince ?? this.#askedAt) : null;
+    this.#lateSince = late ? (this.#lateSince ?? this.#polledAt) : null;
   }
 
-  #take(answer: string, opinion: Opinion | null): void {
-    if (answer === this.#answer || opinion === null) return;
+  #acceptResponse(response: string, opinion: Opinion | null): void {
+    if (response === this.#response || opinion === null) return;
     const before = this.#opinion;
-    [this.#opinion, this.#answer] = [opinion, answer];
-    if (before !== null && membersOf(before) !== membersOf(opinion)) this.options.onMembers();
+    [this.#opinion, this.#response] = [opinion, response];
+    if (before !== null && getMembershipKey(before) !== getMembershipKey(opinion)) this.options.onMembers();
   }
 
-  /** The reasons for the last answer are known, or did not arrive in time. */
+  /** Whether the reasons for the last response are known, or did not arrive in time. */
   #isExplained(): boolean {
-    return this.#answer === this.#explained || this.#answer === this.#unexplained;
+    return this.#response === this.#explainedResponse || this.#response === this.#unexplainedResponse;
   }
 
-  /** Asks for the reasons. They stay unknown if they do not arrive in time. */
-  async #readReasons(answer: string): Promise<void> {
+  /** Requests the reasons. They stay unknown if they do not arrive in time. */
+  async #readReasons(response: string): Promise<void> {
     try {
-      this.#reasons = readReasons(await this.#question('why', pace.why));
-      this.#explained = answer;
+      this.#reasons = readReasons(await this.#request('why', timingMs.why));
+      this.#explainedResponse = response;
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      this.#unexplained = answer;
+      this.#unexplainedResponse = response;
     }
   }
 
   #openWatch(): void {
     const watch = this.options.sockets.open(socket);
     this.#watch = watch;
-    watch.onText((words) => {
+    watch.onText((text) => {
       this.#watchedAt = performance.now();
-      this.#watches = true;
-      // Its first line counts as a change, because nothing reported what changed before.
-      if (/changed|watching/.test(words)) this.news();
+      this.#isWatching = true;
+      // The first line, `watching`, counts as a change, because earlier changes were not reported.
+      if (/changed|watching/.test(text)) this.news();
       else if (this.answers && !this.underWay) {
         this.heard();
         this.pollLater();
@@ -219,25 +226,25 @@ export class NodeSource extends PolledSource {
     watch.onClose(() => {
       if (this.#watch !== watch) return;
       this.#watch = null;
-      this.#cannotWatch = !this.#watches;
-      this.#watches = false;
+      this.#cannotWatch = !this.#isWatching;
+      this.#isWatching = false;
     });
     watch.write('watch\n');
   }
 
-  /** @throws LabError 'source/silent' */
-  #question(line: 'state' | 'why', timeout: number): Promise<string> {
+  /** Sends a request to `cluster-state`. @throws LabError 'source/silent' */
+  #request(line: 'state' | 'why', timeoutMs: number): Promise<string> {
     const { sockets, node } = this.options;
-    return askSocket(sockets, { node, socket, line, timeout });
+    return askSocket(sockets, { node, socket, line, timeout: timeoutMs });
   }
 }
 
-/** An answer without the times in it, which are different each time. */
+/** Removes the timestamps, which differ in every response. */
 function withoutTimes(report: string): string {
   return report.replace(/^Date:.*$|last_updated="[^"]*"|<last_update time="[^"]*"\/>/gm, '');
 }
 
-/** The membership, as this node sees it. */
-function membersOf({ corosync, links, pacemaker }: Opinion): string {
+/** Returns a fingerprint of the membership, as this node sees it. */
+function getMembershipKey({ corosync, links, pacemaker }: Opinion): string {
   return JSON.stringify([corosync, links, pacemaker?.dc, pacemaker?.nodes]);
 }

@@ -28,13 +28,13 @@ import { ownRoles } from './own-roles.ts';
 import { pacemakerWarnings } from './warnings.ts';
 
 export interface PacemakerSources {
-  /** The resource that manages the databases, e.g. `ovndb_servers`. */
+  /** The Pacemaker resource that manages the databases, e.g. `ovndb_servers`. */
   readonly resource: string;
-  /** Watches what it manages. */
+  /** Creates the observer of the databases that this resource manages. */
   readonly managed: OpenWatch;
 }
 
-/** Watches a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
+/** Observes a lab with Pacemaker: Corosync and Pacemaker on each node, and the databases that they manage. */
 export function watchPacemaker(lab: ObservedLab, sources: PacemakerSources): Watch {
   return new PacemakerWatch(lab, sources);
 }
@@ -61,13 +61,14 @@ class PacemakerWatch implements Watch {
   }
 
   react(): void {
-    const { state, leader } = quorumOf(this.#membership());
-    // If nobody responds, it is unknown whether there is a DC.
+    const { state, leader } = quorumOf(this.#buildMembership());
+    // If no node responds, it is unknown whether there is a designated controller (DC).
     if (state !== 'unknown') this.#leaderless.see(leader !== null, this.lab.now());
-    const best = bestReport(this.#reports());
+    const best = bestReport(this.#collectReports());
     const mon = best?.opinion?.pacemaker;
     const exists = mon?.instances.some(({ id }) => id === this.sources.resource) === true;
-    // The DC has the answers of earlier simulations, so it is not replaced by a node that only responds sooner.
+    // The forecast waits for the DC instead of using a node that only responds sooner, because the DC has the cached
+    // results of earlier simulations.
     const awaitsDc = this.#sources.of(mon?.dc ?? '')?.asking === true && mon?.dc !== best?.node;
     this.#forecaster.see(best !== null && exists && !awaitsDc ? { node: best.node, mon } : null);
     if (mon != null) this.#failureLines.see(mon.failures);
@@ -75,7 +76,7 @@ class PacemakerWatch implements Watch {
 
   current(lasts: Lasts): Observations {
     const managed = this.#managed();
-    const reports = this.#reports();
+    const reports = this.#collectReports();
     const best = bestReport(reports);
     for (const source of this.#sources.all) source.explain(source.node === best?.node);
     const source = best === null ? undefined : this.#sources.of(best.node);
@@ -90,7 +91,7 @@ class PacemakerWatch implements Watch {
     const mon = best?.opinion?.pacemaker ?? null;
     const members: readonly MemberView[] =
       mon === null ? [] : readMembers(mon, observed, (node) => this.#address(node));
-    const corosync = withAbsent(this.#membership(), reports);
+    const corosync = withAbsent(this.#buildMembership(), reports);
     const names = this.#lastCib === null ? [virtualIp] : addressesIn(this.#lastCib, this.sources.resource);
     const addresses = entities.filter(({ name }) => names.includes(name));
     const outlook = mon === null ? { forecast: null, failure: null } : this.#forecaster;
@@ -104,16 +105,20 @@ class PacemakerWatch implements Watch {
       members,
       entities: { ...observed, entities },
       services: new Map(
-        this.lab.nodes.all.map(({ node }) => [node, [...this.#services(node), ...(managed.services.get(node) ?? [])]]),
+        this.lab.nodes.all.map(({ node }) => [
+          node,
+          [...this.#listServices(node), ...(managed.services.get(node) ?? [])],
+        ]),
       ),
       answers: new Map(
-        this.lab.nodes.all.map((node) => [node.node, this.#answers(node, managed.answers.get(node.node))]),
+        this.lab.nodes.all.map((node) => [node.node, this.#observeNode(node, managed.answers.get(node.node))]),
       ),
       unfinished: new Set(
         reports
           .filter(({ opinion }) => opinion?.unstarted.includes('ovn-controller'))
           .map(({ node }) => node)
-          // The Southbound database knows a new chassis immediately, the node only reports it with its next answer.
+          // The Southbound database knows a new chassis immediately, whereas the node only reports it in its next
+          // response.
           .filter((node) => managed.services.get(node)?.includes('chassis') !== true),
       ),
       warnings: [
@@ -140,7 +145,7 @@ class PacemakerWatch implements Watch {
     };
   }
 
-  #reports(): readonly NodeReport[] {
+  #collectReports(): readonly NodeReport[] {
     return this.lab.nodes.all.map((node) => {
       const source = this.#sources.of(node.node);
       return {
@@ -152,8 +157,8 @@ class PacemakerWatch implements Watch {
     });
   }
 
-  #membership(): DatabaseView {
-    const reports = this.#reports();
+  #buildMembership(): DatabaseView {
+    const reports = this.#collectReports();
     return membershipView(
       this.lab.nodes.all.map((node, index) => ({
         node: node.node,
@@ -168,10 +173,10 @@ class PacemakerWatch implements Watch {
     );
   }
 
-  #services(node: string): readonly string[] {
-    const report = this.#reports().find((one) => one.node === node);
+  #listServices(node: string): readonly string[] {
+    const report = this.#collectReports().find((one) => one.node === node);
     if (report?.answers !== true || report.opinion === null) return [];
-    // Where Pacemaker runs, Corosync does too, and cards show it anyway.
+    // Corosync is not listed beside Pacemaker, because Pacemaker implies it, and the node's card shows it anyway.
     const { corosync, pacemaker, silent } = report.opinion;
     if (pacemaker !== null || silent.includes('pacemaker')) return ['pacemaker'];
     return corosync !== null || silent.includes('corosync') ? ['corosync'] : [];
@@ -181,13 +186,13 @@ class PacemakerWatch implements Watch {
     return this.#sources.of(node)?.opinion?.links?.links[0]?.address ?? '';
   }
 
-  #answers(node: FoundNode, managed: Observed | undefined): Observed {
+  #observeNode(node: FoundNode, managed: Observed | undefined): Observed {
     const source = this.#sources.of(node.node);
-    const at = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
+    const lastResponseAt = Math.max(source?.lastAnswerAt ?? 0, managed?.observedAt ?? 0);
     return observedBy('cluster-state', {
-      lastAnswerAt: at === 0 ? null : at,
+      lastAnswerAt: lastResponseAt === 0 ? null : lastResponseAt,
       answers: (node.state === 'running' && source?.answers === true) || managed?.answers === true,
-      asking: at === 0 && this.#sources.asking(node.node),
+      asking: lastResponseAt === 0 && this.#sources.asking(node.node),
     });
   }
 }
@@ -202,8 +207,8 @@ function isCut(node: FoundNode, link: string | undefined): boolean {
 }
 
 /**
- * Why clients cannot write though a copy is active: they only know the virtual IP address, and it is not on the active
- * node. Null if it is.
+ * Diagnoses why clients cannot write although a server is active: they only know the virtual IP address, and it is not
+ * on the active node. Returns null if it is.
  * @param addresses the resources with that address; empty if they are not known
  */
 export function addressOutage(database: DatabaseView, addresses: readonly EntityView[]): Outage | null {

@@ -11,14 +11,16 @@ import {
 import { readCrmMon, type CrmMon } from './crm-mon.ts';
 import { readScores, type Scores } from './scores.ts';
 
-/** The two daemons of a node of the cluster. */
+/** The two daemons of a node of a Pacemaker cluster. */
 export type ClusterDaemon = 'corosync' | 'pacemaker';
 
-/** One node's view of its cluster. A part is null if its program does not run or its output could not be read. */
+/**
+ * One node's view of its Pacemaker cluster. A part is null if its program does not run or its output could not be read.
+ */
 export interface Opinion {
   /** All IPv4 addresses on the node's interfaces. */
   readonly addresses: readonly string[];
-  /** Nodes in its `corosync.conf`, which exists even while Corosync is stopped. Empty if there is no such file. */
+  /** The nodes in its `corosync.conf`, which exists even while Corosync is stopped. Empty if there is no such file. */
   readonly configured: readonly ConfiguredNode[];
   /** Services that were never started on the node. The last one that a deploy starts is `ovn-controller`. */
   readonly unstarted: readonly string[];
@@ -26,8 +28,8 @@ export interface Opinion {
   readonly links: Cfgtool | null;
   readonly pacemaker: CrmMon | null;
   /**
-   * Daemons that do not run, according to the node. A daemon that is neither here nor in `silent` responded, or it is
-   * unknown whether it runs.
+   * The daemons that do not run, according to the node. A daemon that is neither here nor in `silent` has responded, or
+   * it is unknown whether it runs.
    */
   readonly stopped: readonly ClusterDaemon[];
   /** Daemons that run but did not respond, because they are starting or hang, or because the machine is busy. */
@@ -42,35 +44,38 @@ export interface Reasons {
   readonly scores: Scores | null;
 }
 
-/** The answer of `cluster-state` to `state`. */
+/**
+ * Parses the response of `cluster-state`, a service in the node image that runs the cluster's tools, to the request
+ * `state`.
+ */
 export function readOpinion(report: string): Opinion {
   const parts = readParts(report);
-  // Its exit code is not checked, because it only says whether there is quorum.
+  // The tool's exit code is not checked, because it only says whether there is a quorum.
   const quorumtool = parts.get('corosync-quorumtool')?.text ?? '';
   const corosync = quorumtool.startsWith('Quorum information') ? readQuorumtool(quorumtool) : null;
-  const pacemaker = parsed(parts, 'crm_mon', readCrmMon);
+  const pacemaker = parsePart(parts, 'crm_mon', readCrmMon);
   return {
     addresses: readAddresses(textOf(parts, 'addresses') ?? ''),
     configured: readConfiguredNodes(textOf(parts, 'corosync-conf') ?? ''),
     unstarted: readUnstarted(textOf(parts, 'down') ?? ''),
     corosync,
-    links: parsed(parts, 'corosync-cfgtool', readCfgtool),
+    links: parsePart(parts, 'corosync-cfgtool', readCfgtool),
     pacemaker,
-    ...silentDaemons(parts, corosync !== null, pacemaker !== null),
-    stored: parsed(parts, 'cib-stored', readCib),
+    ...classifyDaemons(parts, corosync !== null, pacemaker !== null),
+    stored: parsePart(parts, 'cib-stored', readCib),
   };
 }
 
-/** Exit codes of timeout(1) for a tool that did not finish in time. */
-const timedOut: readonly (number | undefined)[] = [124, 137];
+/** The exit codes of timeout(1) for a tool that did not finish in time. */
+const timeoutExitCodes: readonly (number | undefined)[] = [124, 137];
 
 /**
- * Which daemons do not run, and which run but do not respond. `cluster-state` only asks daemons that run. In older node
- * images it always asks: a refused connection then says nothing about Corosync. For Pacemaker it means "does not
- * respond" if Corosync runs, which is started first.
+ * Determines which daemons do not run, and which run but do not respond. `cluster-state` only queries daemons that run.
+ * In older node images it always queries them, so a refused connection says nothing about Corosync. For Pacemaker it
+ * means "does not respond" if Corosync, which is started first, runs.
  */
-function silentDaemons(
-  parts: ReadonlyMap<string, Part>,
+function classifyDaemons(
+  parts: ReadonlyMap<string, ReportPart>,
   corosync: boolean,
   pacemaker: boolean,
 ): Pick<Opinion, 'stopped' | 'silent'> {
@@ -83,32 +88,36 @@ function silentDaemons(
     stopped: missing.filter((daemon) => codes[daemon] === undefined),
     silent: missing.filter(
       (daemon) =>
-        timedOut.includes(codes[daemon]) || (daemon === 'pacemaker' && corosync && codes.pacemaker !== undefined),
+        timeoutExitCodes.includes(codes[daemon]) ||
+        (daemon === 'pacemaker' && corosync && codes.pacemaker !== undefined),
     ),
   };
 }
 
-/** The answer of `cluster-state` to `why`. */
+/** Parses the response of `cluster-state` to the request `why`. */
 export function readReasons(report: string): Reasons {
   const parts = readParts(report);
-  return { cib: parsed(parts, 'cibadmin', readCib), scores: parsed(parts, 'crm_simulate', readScores) };
+  return { cib: parsePart(parts, 'cibadmin', readCib), scores: parsePart(parts, 'crm_simulate', readScores) };
 }
 
-/** `ip -4 -o address show` of iproute2: one line for each address, e.g. `2: eth0    inet 172.28.31.11/24 brd …`. */
+/**
+ * Parses the output of `ip -4 -o address show` of iproute2: one line for each address, e.g.
+ * `2: eth0 inet 172.28.31.11/24 brd …`.
+ */
 function readAddresses(text: string): readonly string[] {
   return [...text.matchAll(/ inet ([0-9.]+)/g)].map(([, address = '']) => address);
 }
 
 /**
- * The files that keep runit from starting a service, e.g. `/etc/service/ovn-controller/down`. OVN's services remove
- * theirs on their first start.
+ * Returns the services that have a file that keeps runit from starting them, e.g. `/etc/service/ovn-controller/down`.
+ * OVN's services remove theirs on their first start.
  */
 function readUnstarted(text: string): readonly string[] {
   return [...text.matchAll(/^\/etc\/service\/([^/]+)\/down$/gm)].map(([, service = '']) => service);
 }
 
-/** The parsed output of a tool. Null if the tool failed or printed something else. */
-function parsed<T>(parts: ReadonlyMap<string, Part>, name: string, read: (text: string) => T): T | null {
+/** Parses the output of a tool. Returns null if the tool failed or printed something else. */
+function parsePart<T>(parts: ReadonlyMap<string, ReportPart>, name: string, read: (text: string) => T): T | null {
   const text = textOf(parts, name);
   if (text === null) return null;
   try {
@@ -120,26 +129,26 @@ function parsed<T>(parts: ReadonlyMap<string, Part>, name: string, read: (text: 
 }
 
 /** The output of one tool in the report of a node. */
-interface Part {
+interface ReportPart {
   readonly text: string;
-  /** Exit code of the tool; 124 if it timed out (timeout(1)). */
+  /** The exit code of the tool; 124 if it timed out (timeout(1)). */
   readonly code: number;
 }
 
 /**
- * The parts of a report from `cluster-state` in the node image, by name. Each is a line `=== NAME`, the output, and
+ * Splits a report from `cluster-state` into its parts, by name. Each is a line `=== NAME`, the output, and
  * `=== end CODE`. A part without an end is left out, because the node stopped while writing it.
  */
-export function readParts(report: string): ReadonlyMap<string, Part> {
-  const parts = new Map<string, Part>();
+export function readParts(report: string): ReadonlyMap<string, ReportPart> {
+  const parts = new Map<string, ReportPart>();
   for (const [, name = '', text = '', code = ''] of report.matchAll(/^=== ([a-z_-]+)\n([\s\S]*?)=== end ([0-9]+)$/gm)) {
     parts.set(name, { text, code: Number(code) });
   }
   return parts;
 }
 
-/** The output of a part. Null if it is missing or its tool failed. */
-export function textOf(parts: ReadonlyMap<string, Part>, name: string): string | null {
+/** Returns the output in a part, or null if the part is missing or its tool failed. */
+export function textOf(parts: ReadonlyMap<string, ReportPart>, name: string): string | null {
   const part = parts.get(name);
   return part?.code === 0 ? part.text : null;
 }

@@ -1,6 +1,9 @@
 import type { DatabaseView } from '../../../../../shared/model/database.ts';
 
-/** The role of a database server according to the server itself: `active`, or `backup` and what it replicates. */
+/**
+ * The role that a database server reports itself, to compare it with the one that Pacemaker lists: `active`, or
+ * `backup` and what it replicates.
+ */
 export interface OwnRole {
   readonly database: string;
   readonly short: string;
@@ -10,7 +13,7 @@ export interface OwnRole {
   readonly line: string | null;
 }
 
-/** The role of each database server that responds. */
+/** Lists the self-reported role of each active-backup server that responds. */
 export function ownRoles(databases: readonly DatabaseView[]): readonly OwnRole[] {
   return databases
     .filter(({ protocol }) => protocol === 'ovsdb-sync')

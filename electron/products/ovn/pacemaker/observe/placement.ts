@@ -3,26 +3,26 @@ import type { CrmMon } from './crm-mon.ts';
 import { valueOf, type Scores } from './scores.ts';
 
 /**
- * Why a resource runs where it does: scores, constraints and earlier failures in one sentence. Null if there is no
- * score for it.
- * @param where the node on which it runs, or is promoted if it can be
+ * Explains in one sentence why Pacemaker runs a resource on a node, from its scores, constraints and earlier failures.
+ * Returns null if there is no score for it.
+ * @param hostNode the node on which it runs, or is promoted if it is promotable
  */
 export function placementReason(
   resource: string,
-  where: string,
+  hostNode: string,
   { cib, scores, mon }: { readonly cib: Cib; readonly scores: Scores; readonly mon: CrmMon },
 ): string | null {
   const clone = cib.resources.find(({ id }) => id === resource)?.clone ?? resource;
   const promotion = scores.promotion.filter((one) => one.resource === resource);
   const relevant = promotion.length > 0 ? promotion : scores.allocation.filter((one) => one.resource === resource);
-  const own = relevant.find(({ node }) => node === where);
-  if (own === undefined) return null;
-  const others = relevant.filter(({ node }) => node !== where);
+  const hostScore = relevant.find(({ node }) => node === hostNode);
+  if (hostScore === undefined) return null;
+  const others = relevant.filter(({ node }) => node !== hostNode);
   const kind = promotion.length > 0 ? 'promotion score' : 'score';
-  const isBest = others.every(({ score }) => valueOf(score) < valueOf(own.score));
-  const rest = others.map(({ node, score }) => `${node} ${score}`).join(', ');
+  const isBest = others.every(({ score }) => valueOf(score) < valueOf(hostScore.score));
+  const otherScores = others.map(({ node, score }) => `${node} ${score}`).join(', ');
   const reasons = [
-    `${where} has the ${isBest ? 'highest ' : ''}${kind}, ${own.score}${rest === '' ? '' : ` (${rest})`}`,
+    `${hostNode} has the ${isBest ? 'highest ' : ''}${kind}, ${hostScore.score}${otherScores === '' ? '' : ` (${otherScores})`}`,
     ...cib.constraints
       .filter(({ resources }) => resources[0] === resource || resources[0] === clone)
       .filter(({ id, text }) => text.startsWith(resource) || /^cli-/.test(id))

@@ -1,23 +1,27 @@
 import { child, descendants, attribute, readXml } from './xml.ts';
 
-/** The scores that decide where Pacemaker places a resource. As printed: a number, `INFINITY` or `-INFINITY`. */
+/** The scores that decide where Pacemaker places a resource. */
 export interface Scores {
-  /** For each instance that can be promoted, on the node where it runs; e.g. `ovndb_servers` node-1 `10`. */
+  /**
+   * The score of each instance that can be promoted, on the node where it runs, e.g. `10` for `ovndb_servers` on
+   * node-1.
+   */
   readonly promotion: readonly Score[];
-  /** For each resource that is not a clone, on each node. */
+  /** The score of each resource that is not a clone, on each node. */
   readonly allocation: readonly Score[];
 }
 
+/** The score of a resource on a node, as printed: a number, `INFINITY` or `-INFINITY`. */
 export interface Score {
-  /** Without the number of the instance. */
+  /** The id of the resource, without the number of the instance. */
   readonly resource: string;
   readonly node: string;
   readonly score: string;
 }
 
 /**
- * `crm_simulate -sL --output-as=xml` of Pacemaker 2.1: <allocations> with <promotion_score> and <node_weight>. The
- * final weights of a resource are those of the function `pcmk__primitive_assign`.
+ * Parses the output of `crm_simulate -sL --output-as=xml` of Pacemaker 2.1: <allocations> with <promotion_score> and
+ * <node_weight>. The final weights of a resource are those of the function `pcmk__primitive_assign`.
  * @throws LabError 'source/unreadable'
  */
 export function readScores(text: string): Scores {
@@ -38,7 +42,7 @@ export function readScores(text: string): Scores {
 
 const withoutNumber = (id: string) => id.replace(/:[0-9]+$/, '');
 
-/** A score as a number, to compare it with others. */
+/** Converts a printed score to a number, to compare it with others. */
 export function valueOf(score: string): number {
   const [, sign, digits] = /^([+-]?)(INFINITY|[0-9]+)$/.exec(score) ?? [];
   const value = digits === 'INFINITY' ? Infinity : Number(digits ?? NaN);

@@ -7,22 +7,27 @@ import type { NodeReport } from './node-reports.ts';
 import type { Reasons } from './opinion.ts';
 import type { OwnRole } from './own-roles.ts';
 
-/** Everything that the warnings about a cluster are made from. */
+/** Everything from which the warnings about a Pacemaker cluster are derived. */
 export interface WarningFacts {
+  /** Corosync's membership, modelled as a database. */
   readonly corosync: DatabaseView;
   /** The databases that Pacemaker manages. */
   readonly databases: readonly DatabaseView[];
+  /** What each node has reported about the cluster. */
   readonly reports: readonly NodeReport[];
+  /** The configuration and scores that explain where resources run, or null while they are unknown. */
   readonly reasons: Reasons | null;
+  /** The forecast of what Pacemaker would do after node failures. */
   readonly outlook: Outlook;
-  /** The line of the log about a failure. Null if it is not known. */
+  /** Returns the line of Pacemaker's log about a failure, or null if it is not known. */
   readonly lineOf: (failure: Failure) => Quote | null;
-  /** The resources with the address that clients use. */
+  /** The resources that hold the virtual IP address which clients use. */
   readonly addresses: readonly EntityView[];
   readonly entities: readonly EntityView[];
+  /** The roles that the database servers report themselves. */
   readonly roles: readonly OwnRole[];
-  /** The resource that manages the databases. */
+  /** The Pacemaker resource that manages the databases. */
   readonly resource: string;
-  /** Nodes that are running. */
+  /** The names of the nodes that run and respond. */
   readonly running: readonly string[];
 }

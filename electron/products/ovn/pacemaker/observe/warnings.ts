@@ -11,41 +11,48 @@ import { resourceWarnings } from './resource-warnings.ts';
 import type { WarningFacts } from './warning-facts.ts';
 
 /**
- * Milliseconds that a problem must last before it is shown. A failover promotes, moves the address and notifies the
- * others step by step.
+ * How long each problem must persist before it is shown. A failover promotes, moves the address and notifies the others
+ * step by step.
  */
-const delays = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
+const debounceMs = { differ: 6000, outsider: 5000, silent: 5000, address: 3000 };
 
-/** All warnings about the cluster. */
+/** Returns all warnings about a Pacemaker cluster. */
 export function pacemakerWarnings(facts: WarningFacts, lasts: Lasts): readonly Warning[] {
   const resources = resourceWarnings(facts, lasts);
   const warnings = [
     ...quorumWarning(facts),
-    ...silence(facts, lasts),
+    ...unresponsiveWarnings(facts, lasts),
     ...disagreement(facts.corosync, lasts),
-    ...split(facts),
+    ...splitBrainWarnings(facts),
     // Causes come before their effects.
     ...resources.map(({ warning }) => warning),
-    ...nowhere(facts, lasts),
-    ...differing(facts, lasts),
-    ...outsiders(facts, lasts),
-    ...absent(facts),
+    ...missingAddressWarnings(facts, lasts),
+    ...roleMismatchWarnings(facts, lasts),
+    ...nonMemberWarnings(facts, lasts),
+    ...offlineWarnings(facts),
   ];
-  return [...warnings, ...failover(facts, resources, lasts)];
+  return [...warnings, ...forecastWarnings(facts, resources, lasts)];
 }
 
-/** If Pacemaker gives up for lack of a quorum, that is the cause, and it has a warning. */
-function failover({ reports, outlook, databases }: WarningFacts, others: readonly WarningWithCommands[], lasts: Lasts) {
+/**
+ * Returns the warnings from the failover forecast. There are none if Pacemaker has stopped acting for lack of a quorum,
+ * which has a warning of its own.
+ */
+function forecastWarnings(
+  { reports, outlook, databases }: WarningFacts,
+  others: readonly WarningWithCommands[],
+  lasts: Lasts,
+) {
   const mon = bestReport(reports)?.opinion?.pacemaker;
   if (mon == null || (!mon.quorate && mon.noQuorumPolicy !== 'ignore')) return [];
   return failoverWarnings(outlook, { database: databases[0]?.id ?? '', others }, lasts);
 }
 
 /**
- * Servers whose role differs from what Pacemaker says, and backups that replicate nothing. Pacemaker itself notices
- * neither.
+ * Warns about servers whose role differs from what Pacemaker lists, and about backups that replicate nothing. Pacemaker
+ * itself notices neither.
  */
-function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function roleMismatchWarnings({ roles, reports, resource, reasons }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const reported = reportedRoles(reports).filter((one) => one.resource === resource);
   const clone = reasons?.cib?.resources.find(({ id }) => id === resource)?.clone ?? resource;
   return roles.flatMap(({ database, short, node, state, line }) => {
@@ -54,7 +61,7 @@ function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: L
     if (expected === null) return [];
     const replicates = state === 'active' || line?.startsWith('replicating: ') === true;
     if (state === expected && replicates) return [];
-    if (!lasts(`${database} ${node} ${role} ${state}`, delays.differ)) return [];
+    if (!lasts(`${database} ${node} ${role} ${state}`, debounceMs.differ)) return [];
     const problem =
       state === expected
         ? `replicates nothing, and Pacemaker does not notice. Its status is \`${line ?? state}\``
@@ -73,15 +80,15 @@ function differing({ roles, reports, resource, reasons }: WarningFacts, lasts: L
 }
 
 /**
- * Clients only know this address. A refresh only helps if Pacemaker believes that it runs; otherwise the forecast has
- * the cause.
+ * Warns if no node has the virtual IP address, the only one that clients know. A refresh only helps if Pacemaker
+ * believes that the address is up; otherwise the forecast has the cause.
  */
-function nowhere({ addresses, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function missingAddressWarnings({ addresses, reports, databases }: WarningFacts, lasts: Lasts): readonly Warning[] {
   if (bestReport(reports) === null) return [];
   return addresses
     .filter((entity) => holdersOf(entity).length === 0)
     .filter(() => databases.some((database) => quorumOf(database).leaders.length > 0))
-    .filter(({ name }) => lasts(`address ${name}`, delays.address))
+    .filter(({ name }) => lasts(`address ${name}`, debounceMs.address))
     .map(({ name, on }) => ({
       code: 'address/nowhere',
       message: `No node has the address of ${name}, so clients cannot reach the databases.${on.length === 0 ? '' : ` Pacemaker believes that it is on ${listed(on.map(({ node }) => node))}.`}`,
@@ -89,19 +96,19 @@ function nowhere({ addresses, reports, databases }: WarningFacts, lasts: Lasts):
     }));
 }
 
-function silence({ reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
-  const silent = silentNodes(reports);
-  const [node] = silent;
-  if (node === undefined || !lasts('silent', delays.silent)) return [];
-  const message = `Pacemaker runs on ${listed(silent)} but has not responded for ${delays.silent / 1000} s, so the state of the cluster is unknown.`;
+function unresponsiveWarnings({ reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
+  const unresponsiveNodes = silentNodes(reports);
+  const [node] = unresponsiveNodes;
+  if (node === undefined || !lasts('silent', debounceMs.silent)) return [];
+  const message = `Pacemaker runs on ${listed(unresponsiveNodes)} but has not responded for ${debounceMs.silent / 1000} s, so the state of the cluster is unknown.`;
   return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
 }
 
-function outsiders({ running, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
+function nonMemberWarnings({ running, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const members = bestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
   if (members === undefined) return [];
   return running
-    .filter((node) => !members.includes(node) && lasts(`outsider ${node}`, delays.outsider))
+    .filter((node) => !members.includes(node) && lasts(`outsider ${node}`, debounceMs.outsider))
     .map((node) => ({
       code: 'node/not-a-member',
       message: `${node} is running, but is not a member of the cluster.`,
@@ -112,12 +119,12 @@ function outsiders({ running, reports }: WarningFacts, lasts: Lasts): readonly W
 }
 
 /**
- * Why nodes that respond do not take part, once for each. The databases have warnings of their own about other
- * impairments.
+ * Warns once about each node that responds but is offline in Pacemaker. The databases have warnings of their own about
+ * other impairments.
  */
-function absent({ corosync, databases }: WarningFacts): readonly Warning[] {
-  const all = [corosync, ...databases].flatMap(impairments).filter(({ code }) => code === 'replica/offline');
-  return all.filter(({ message }, index) => all.findIndex((one) => one.message === message) === index);
+function offlineWarnings({ corosync, databases }: WarningFacts): readonly Warning[] {
+  const warnings = [corosync, ...databases].flatMap(impairments).filter(({ code }) => code === 'replica/offline');
+  return warnings.filter(({ message }, index) => warnings.findIndex((one) => one.message === message) === index);
 }
 
 function quorumWarning({ corosync, reports }: WarningFacts): readonly Warning[] {
@@ -143,8 +150,11 @@ function quorumWarning({ corosync, reports }: WarningFacts): readonly Warning[] 
   ];
 }
 
-/** Nodes that are promoted at the same time, or have the same address. Each is right about itself. */
-function split({ reports, entities, corosync }: WarningFacts): readonly Warning[] {
+/**
+ * Warns about a split brain: nodes that are promoted at the same time, or have the same address. Each node's report
+ * about itself is trusted.
+ */
+function splitBrainWarnings({ reports, entities, corosync }: WarningFacts): readonly Warning[] {
   const promoted = new Map<string, readonly string[]>();
   for (const { resource, role, node, by } of reportedRoles(reports))
     if (role === 'Promoted' && node === by) promoted.set(resource, [...(promoted.get(resource) ?? []), node]);
@@ -178,7 +188,10 @@ function split({ reports, entities, corosync }: WarningFacts): readonly Warning[
   ];
 }
 
-/** @param isIntended Pacemaker sees both, so its configuration allows it */
+/**
+ * Words the warning about two promoted nodes.
+ * @param isIntended whether Pacemaker sees both, so that its configuration must allow it
+ */
 const twoPromoted = (fact: string, isIntended: boolean) =>
   isIntended
     ? {

@@ -2,7 +2,7 @@ import { DOMParser, type Element } from '@xmldom/xmldom';
 import { LabError } from '../../../../../shared/errors.ts';
 
 /**
- * The root element of the output of one of Pacemaker's tools.
+ * Parses the XML output of one of Pacemaker's tools, and returns its root element.
  * @throws LabError 'source/unreadable' if the text is not XML, or has a different root
  */
 export function readXml(text: string, root: string): Element {
@@ -15,21 +15,21 @@ export function readXml(text: string, root: string): Element {
   }
 }
 
-/** Child elements with this name, in order. */
+/** Returns the child elements with this name, in order. */
 export function children(parent: Element | null, name: string): readonly Element[] {
   return Array.from(parent?.childNodes ?? []).filter((node): node is Element => node.nodeName === name);
 }
 
-/** The first child element with this name. */
+/** Returns the first child element with this name, or null. */
 export function child(parent: Element | null, name: string): Element | null {
   return children(parent, name)[0] ?? null;
 }
 
-/** All elements with this name at any depth, in order. */
+/** Returns all elements with this name at any depth, in order. */
 export const descendants = (parent: Element | null, name: string): readonly Element[] =>
   Array.from(parent?.getElementsByTagName(name) ?? []);
 
-/** The value of an attribute, or `''` if it is missing. */
+/** Returns the value of an attribute, or `''` if it is missing. */
 export const attribute = (element: Element | null, name: string): string => element?.getAttribute(name) ?? '';
 
 /**

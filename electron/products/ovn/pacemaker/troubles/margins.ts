@@ -14,7 +14,10 @@ const killBackup: Move = { on: 'follower', act: 'kill' };
 const killBackups: Move = { on: 'followers', act: 'kill' };
 const quorumPolicy = (policy: string) => configure(`pcs property set no-quorum-policy=${policy}`);
 
-/** States in which the verdict has to know Corosync's votes, and what Pacemaker does without a quorum. */
+/**
+ * Troubles that check the headline's fault tolerance where it depends on Corosync's votes, and on what Pacemaker does
+ * without a quorum.
+ */
 export const nodeMargins: readonly Trouble[] = [
   marginTrouble({
     name: 'backup-node-killed',
@@ -68,7 +71,10 @@ mkdir /run/small && mv ${file} /run/small/ && ln -s /run/small/ovnnb_db.db ${fil
 pcs node unstandby "$node" --wait=60
 head -c 70M /dev/zero >/run/small/fill || df --output=avail /run | grep -x " *0"`;
 
-/** A backup is blocked when its next start has timed out. Until then, a promotion would wait for that start. */
+/**
+ * Waits until the backup is blocked, which happens when its next start has timed out. Until then, a promotion would
+ * wait for that start.
+ */
 const untilBlocked: Move = {
   on: 'leader',
   run: `until crm_failcount --query --resource ${resource} --node "$follower" | grep INFINITY; do sleep 1; done`,
@@ -79,7 +85,7 @@ const scoreRule = (score: string, node: string) =>
 const fencing = (hosts: string) =>
   configure(`pcs stonith create fence null hostlist="${hosts}"\npcs property set stonith-enabled=true`);
 
-/** States in which the verdict has to know where Pacemaker could promote. */
+/** Troubles that check the headline's fault tolerance where it depends on which nodes Pacemaker could promote. */
 export const resourceMargins: readonly Trouble[] = [
   marginTrouble({
     name: 'promoted-killed',
@@ -115,7 +121,8 @@ export const resourceMargins: readonly Trouble[] = [
     name: 'wrong-source',
     title: 'The preferred backup follows nobody',
     stage: [
-      // Both backups have a score of 5 and the promoted server has 10. Without this, Pacemaker may choose the good one.
+      // Both backups have a score of 5 and the promoted server has 10. Without this rule, Pacemaker may choose the
+      // healthy backup.
       configure(scoreRule('3', '$follower')),
       {
         on: 'follower',
@@ -125,7 +132,7 @@ export const resourceMargins: readonly Trouble[] = [
     margin: onlyFollowers,
     warning: 'replica/not-in-sync',
   }),
-  // The server calls itself active, so Pacemaker restarts it, which fails.
+  // A backup that cannot write reports itself as active, so Pacemaker restarts it, which fails.
   marginTrouble({
     name: 'disk-full',
     title: 'The disk of a backup is full',

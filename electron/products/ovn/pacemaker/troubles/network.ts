@@ -14,21 +14,22 @@ const server = `${control(debian)} ovsdb-server`;
 const settings = { address: 'haproxy' };
 
 /**
- * Lets a backup replicate from the promoted node instead of the balancer. If the balancer connected it to itself, it
- * would stop replicating, and Pacemaker would restart it without a listener, which ends the trouble by chance.
+ * Returns a script that lets a backup replicate from the promoted node instead of the balancer. If the balancer
+ * connected it to itself, it would stop replicating, and Pacemaker would restart it without a listener, which would end
+ * the trouble by chance.
  */
 function replicateDirectly(id: 'nb' | 'sb', port: number): string {
   const database = `${control(debian, id)} ovsdb-server`;
   return `${database}/set-active-ovsdb-server tcp:$leaderAddress:${port}\n${database}/connect-active-ovsdb-server`;
 }
 
-/** Faults between the servers, and on the way from clients to the promoted one. */
+/** Troubles with network faults between the servers, and on the path from clients to the promoted one. */
 export const networkTroubles: readonly Trouble[] = [
   marginTrouble({
     name: 'promoted-without-remote',
     title: 'The promoted server does not listen for clients',
     stage: [{ on: 'leader', run: `${server}/list-remotes | grep -v ^punix | xargs -n 1 ${server}/remove-remote` }],
-    // Pacemaker must not end it by a failover either.
+    // The outage must last: Pacemaker must not end it by a failover either.
     margin: { ...outage, stableMs: 30_000 },
     warning: 'client/unreachable',
   }),

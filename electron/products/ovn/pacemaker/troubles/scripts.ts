@@ -1,13 +1,16 @@
 import type { Move } from '../../../../core/recipes/troubles/trouble.ts';
 
-/** The resource of the databases. */
+/** The name of the Pacemaker resource for OVN's databases, for the scripts of troubles. */
 export const resource = 'ovndb_servers';
 
-/** Its promotable clone. */
+/** The name of that resource's promotable clone. */
 export const clone = `${resource}-master`;
 
-/** Waits for Pacemaker. A cluster that cannot come to rest is a result, too. */
+/**
+ * A shell command that waits until Pacemaker is idle. It succeeds even after its timeout, because a trouble may leave a
+ * cluster that never settles.
+ */
 export const settle = '{ crm_resource --wait --timeout=60 || :; }';
 
-/** What an operator types on the promoted node. */
+/** A fault step that runs an administrator's commands on the promoted node, then waits until Pacemaker is idle. */
 export const configure = (run: string): Move => ({ on: 'leader', run: `${run}\n${settle}` });

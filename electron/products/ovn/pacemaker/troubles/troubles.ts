@@ -6,31 +6,40 @@ import { networkTroubles } from './network.ts';
 import { nodeMargins, resourceMargins } from './margins.ts';
 import { clone, configure, resource, settle } from './scripts.ts';
 
-/** What an operator types on the promoted node. */
-const typed = (name: string, title: string, run: string, says: Says, expect: Expected | null = null): Trouble => ({
+/** Declares a trouble that an administrator's command on the promoted node causes. */
+const commandTrouble = (
+  name: string,
+  title: string,
+  run: string,
+  diagnosis: Says,
+  expect: Expected | null = null,
+): Trouble => ({
   name,
   title,
   stage: [configure(run)],
-  says,
+  says: diagnosis,
   expect,
-  // Its advice takes the setting back.
+  // Following the warning's advice reverts the setting.
   leavesNoTrace: true,
 });
 
-/** Pacemaker keeps its configuration over a restart. */
-const lasting = (trouble: Trouble, report: string, look: string): Trouble => ({
+/**
+ * Also offers a trouble as a challenge. These troubles suit that, because Pacemaker keeps its configuration over a
+ * restart.
+ */
+const asChallenge = (trouble: Trouble, report: string, hint: string): Trouble => ({
   ...trouble,
-  challenge: { level: 'medium', report, look },
+  challenge: { level: 'medium', report, look: hint },
 });
 
 const noFailover = 'Writes work, but they would stop for good if the promoted node failed.';
 
 const blocked = (text: string): Says => ({ about: 'follower', code: 'replica/blocked', texts: [text] });
 
-/** Nothing looks wrong in `pcs status` until a node fails. */
+/** Troubles that prevent a failover. Nothing looks wrong in `pcs status` until a node fails. */
 const failoverTroubles: readonly Trouble[] = [
-  lasting(
-    typed(
+  asChallenge(
+    commandTrouble(
       'no-fencing-device',
       'Fencing is on without a device',
       'pcs property set stonith-enabled=true',
@@ -40,15 +49,15 @@ const failoverTroubles: readonly Trouble[] = [
     noFailover,
     'Let Pacemaker check its configuration: `crm_verify -LV`',
   ),
-  typed(
+  commandTrouble(
     'address-unmanaged',
     'The address is unmanaged',
     'pcs resource unmanage VirtualIP',
     { code: 'failover/blocked', texts: ['pcs resource manage VirtualIP'] },
     'followers',
   ),
-  lasting(
-    typed(
+  asChallenge(
+    commandTrouble(
       'address-pinned',
       'The address avoids both backups',
       'pcs constraint location VirtualIP avoids "$follower" "$other"',
@@ -58,37 +67,43 @@ const failoverTroubles: readonly Trouble[] = [
     noFailover,
     'See where the address may run: `pcs constraint --full`',
   ),
-  typed(
+  commandTrouble(
     'maintenance',
     'The cluster was left in maintenance',
     'pcs property set maintenance-mode=true',
     { code: 'resource/unmanaged', texts: ['maintenance-mode=false'] },
     'followers',
   ),
-  typed(
+  commandTrouble(
     'unmanaged-by-default',
     'No resource is managed by default',
     'pcs resource defaults update is-managed=false',
     { code: 'resource/unmanaged', texts: ['pcs resource defaults set update'] },
     'followers',
   ),
-  typed(
+  commandTrouble(
     'unhealthy',
     'A backup is marked as unhealthy',
     `pcs property set node-health-strategy=migrate-on-red && attrd_updater -N "$follower" -n '#health-disk' -U red`,
     blocked('health'),
     1,
   ),
-  typed('too-few-clones', 'Only two servers may run', `pcs resource meta ${clone} clone-max=2`, {
+  commandTrouble('too-few-clones', 'Only two servers may run', `pcs resource meta ${clone} clone-max=2`, {
     code: 'replica/blocked',
     texts: ['clone-max='],
   }),
-  typed('standby', 'A backup was left in standby', 'pcs node standby "$follower"', blocked('pcs node unstandby'), 1),
-  typed('ban-forgotten', 'A ban of the address was forgotten', 'pcs resource ban VirtualIP "$follower"', {
+  commandTrouble(
+    'standby',
+    'A backup was left in standby',
+    'pcs node standby "$follower"',
+    blocked('pcs node unstandby'),
+    1,
+  ),
+  commandTrouble('ban-forgotten', 'A ban of the address was forgotten', 'pcs resource ban VirtualIP "$follower"', {
     code: 'resource/moved',
     texts: ['pcs resource clear VirtualIP'],
   }),
-  typed(
+  commandTrouble(
     'fail-count',
     'The backups have reached their fail count',
     `for one in $follower $other; do crm_attribute -t status -N "$one" -n 'fail-count-${resource}#start_0' -v INFINITY; done`,
@@ -98,8 +113,8 @@ const failoverTroubles: readonly Trouble[] = [
 ];
 
 const outages: readonly Trouble[] = [
-  lasting(
-    typed(
+  asChallenge(
+    commandTrouble(
       'address-disabled',
       'The address is disabled',
       'pcs resource disable VirtualIP',
@@ -109,7 +124,7 @@ const outages: readonly Trouble[] = [
     'No client can connect to the databases.',
     'Read the resources in `pcs status`, word by word.',
   ),
-  typed(
+  commandTrouble(
     'none-promotable',
     'No server may be promoted',
     `pcs resource meta ${clone} promoted-max=0`,
@@ -117,7 +132,7 @@ const outages: readonly Trouble[] = [
     'no-writes',
   ),
   {
-    ...typed(
+    ...commandTrouble(
       'northd-paused',
       'The northd that Pacemaker manages is paused',
       'ovn-appctl -t ovn-northd pause',
@@ -129,7 +144,7 @@ const outages: readonly Trouble[] = [
   {
     name: 'address-removed',
     title: 'The address was removed from its interface',
-    // The first monitor runs after the start, and would repair it.
+    // Wait until Pacemaker is idle, because the first monitor operation after the start would repair the address.
     stage: [
       {
         on: 'leader',
@@ -175,24 +190,28 @@ const backupTroubles: readonly Trouble[] = [
     name: 'two-active',
     title: 'A backup was made active by hand',
     stage: [{ on: 'follower', run: `${settle}\n${control(debian)} ovsdb-server/disconnect-active-ovsdb-server` }],
-    // The next monitor finds it, or Quorate does before.
+    // The warning's code is left open, because either Pacemaker's next monitor operation or Quorate finds the fault
+    // first.
     says: { about: 'follower', texts: ['pcs resource'] },
   },
 ];
 
-const onBalancer = (name: string, title: string, run: string, says: Says): Trouble => ({
+const balancerTrouble = (name: string, title: string, run: string, diagnosis: Says): Trouble => ({
   name,
   title,
   settings: { address: 'haproxy' },
   stage: [{ on: 'entry', run }],
-  says,
+  says: diagnosis,
   expect: 'no-writes',
   leavesNoTrace: true,
 });
 
 const balancerTroubles: readonly Trouble[] = [
-  onBalancer('haproxy-stopped', 'HAProxy is stopped', 'sv down haproxy', { about: 'entry', code: 'balancer/away' }),
-  onBalancer(
+  balancerTrouble('haproxy-stopped', 'HAProxy is stopped', 'sv down haproxy', {
+    about: 'entry',
+    code: 'balancer/away',
+  }),
+  balancerTrouble(
     'haproxy-server-disabled',
     'HAProxy does not use the active server',
     'echo "disable server nb/$leader" | socat - /var/lib/haproxy/stats.sock',
@@ -200,10 +219,13 @@ const balancerTroubles: readonly Trouble[] = [
   ),
 ];
 
-/** For `quorate recipe test`. */
+/**
+ * The troubles (staged faults, each with the diagnosis that Quorate must give) of the Pacemaker recipe, for
+ * `quorate recipe test`.
+ */
 export const troubles: RecipeTroubles = {
   client: chassisClient(debian.run, 60),
-  // The monitor of the address is so rare that Pacemaker does not repair what is to be looked at.
+  // The address is monitored so rarely that Pacemaker does not repair a fault before it has been inspected.
   settings: { token: 3000, monitorAddress: 600 },
   troubles: [
     ...nodeTroubles({ leader: 'promoted server' }),
