@@ -57,8 +57,8 @@ export function healthAndPacketSteps(
  * The last step of adding a node: waits until a packet has crossed a tunnel between it and any other chassis. The
  * equivalent script uses `peer`.
  */
-export function joinedPacketStep(place: OvnPlace, peer: OvnPlace): StepOf<'wait'> {
-  return probeStep(`Send a packet through a tunnel of ${place.node}`, [place], probeCommands(peer, place));
+export function joinedPacketStep(labNode: OvnPlace, peer: OvnPlace): StepOf<'wait'> {
+  return probeStep(`Send a packet through a tunnel of ${labNode.node}`, [labNode], probeCommands(peer, labNode));
 }
 
 function pingStep(lab: string, from: OvnPlace, others: readonly OvnPlace[]): Step {
@@ -136,10 +136,10 @@ function describeMissingPacket(view: LabView, node: string): string | null {
  * end waits until it has counted it.
  */
 function probeCommands(from: OvnPlace, to: OvnPlace): readonly NodeCommand[] {
-  const withPort = (place: OvnPlace, peer: OvnPlace, then: string) => {
+  const withPort = (labNode: OvnPlace, peer: OvnPlace, then: string) => {
     const find = `ovs-vsctl --bare --columns=ofport find interface options:remote_ip=${peer.address.underlay} "ofport>0"`;
     const wait = `until port=$(${find} | grep .); do sleep 0.1; done`;
-    return on(place.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${then}`);
+    return on(labNode.node, 'timeout', String(packetTimeoutSeconds), 'sh', '-ec', `${wait}; ${then}`);
   };
   const send = 'ovs-ofctl packet-out br-int controller output:$port ffffffffffff02000000000088b5';
   return [

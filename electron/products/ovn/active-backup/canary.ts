@@ -79,12 +79,12 @@ interface Promotion {
  * none, or if no backup is in sync. If only the Northbound server was killed, the Southbound stays on its node.
  */
 function planPromotion({ view, target, fault }: DrillRequest): Promotion | null {
-  const which = databases.filter(
+  const promotedDatabases = databases.filter(
     (database) => activeNodes(view, database).join() === target && (fault !== 'process' || database.id === 'nb'),
   );
-  const [candidates = [], ...others] = which.map((database) => listCompleteBackups(view, database));
+  const [candidates = [], ...others] = promotedDatabases.map((database) => listCompleteBackups(view, database));
   const successor = candidates.find((node) => others.every((nodes) => nodes.includes(node)));
-  return successor === undefined ? null : { successor, which };
+  return successor === undefined ? null : { successor, which: promotedDatabases };
 }
 
 /**
@@ -92,25 +92,34 @@ function planPromotion({ view, target, fault }: DrillRequest): Promotion | null 
  * northd does not move), and a function that builds the command which saves a node's roles. That function takes the
  * node's source, or null for the active node.
  */
-function describeStateAfterPromotion(drill: DrillRequest, { successor, which }: Promotion) {
+function describeStateAfterPromotion(drill: DrillRequest, { successor, which: promotedDatabases }: Promotion) {
   const successorServer = placeFor(drill, successor);
-  const active = activeAfter(drill, drill.view, which, successorServer);
+  const active = activeAfter(drill, drill.view, promotedDatabases, successorServer);
   const northd = active?.nb.node === successor ? active : null;
   const roles = (node: string, source: Server | null) => {
-    const changed = Object.fromEntries(which.map(({ id }) => [id, source]));
+    const changed = Object.fromEntries(promotedDatabases.map(({ id }) => [id, source]));
     return saveRoles(node, { ...sourcesNow(drill, drill.view, node), ...changed }, source === null ? northd : null);
   };
   return { there: successorServer, northd, roles };
 }
 
-function buildPromotionCommands(drill: DrillRequest, { successor, which }: Promotion): readonly NodeCommand[] {
+function buildPromotionCommands(
+  drill: DrillRequest,
+  { successor, which: promotedDatabases }: Promotion,
+): readonly NodeCommand[] {
   const { view, nodes, target: lost, fault } = drill;
-  const { there: successorServer, northd, roles } = describeStateAfterPromotion(drill, { successor, which });
+  const {
+    there: successorServer,
+    northd,
+    roles,
+  } = describeStateAfterPromotion(drill, { successor, which: promotedDatabases });
   // Skip nodes that are unreachable, since commands cannot run on them.
   const others = nodes.filter((node) => node !== successor && node !== lost && reaches(view, node));
   return [
-    ...which.map((database) => promote(successor, database)),
-    ...others.flatMap((node) => which.flatMap((database) => repoint(view, node, database, successorServer))),
+    ...promotedDatabases.map((database) => promote(successor, database)),
+    ...others.flatMap((node) =>
+      promotedDatabases.flatMap((database) => repoint(view, node, database, successorServer)),
+    ),
     ...(northd === null
       ? []
       : [...(fault === 'process' ? [stopNorthd(lost)] : []), startNorthd(successor, northd.nb, northd.sb)]),
@@ -129,13 +138,13 @@ function buildPromotionCommands(drill: DrillRequest, { successor, which }: Promo
  */
 function buildRejoinCommands(
   drill: DrillRequest,
-  { successor, which }: Promotion,
+  { successor, which: promotedDatabases }: Promotion,
   executed: readonly NodeCommand[],
 ): readonly NodeCommand[] {
   const { target: lost, fault } = drill;
   const done = new Set(executed.map((command) => JSON.stringify(command)));
   const isDone = (command: NodeCommand) => done.has(JSON.stringify(command));
-  const promoted = which.filter((database) => isDone(promote(successor, database)));
+  const promoted = promotedDatabases.filter((database) => isDone(promote(successor, database)));
   const { there: successorServer, northd, roles } = describeStateAfterPromotion(drill, { successor, which: promoted });
   // If the lost node's options were already changed, its server has started as a backup, and nothing remains to be
   // done.

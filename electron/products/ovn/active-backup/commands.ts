@@ -110,5 +110,5 @@ export const awaitStart = (node: string) =>
  * Builds a command that creates the logical switch ls0 with a port for each node, unless they exist, and waits until
  * northd has processed them.
  */
-export const logicalSwitch = (node: string, places: readonly Server[]): NodeCommand =>
-  on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...logicalPorts(places));
+export const logicalSwitch = (node: string, labNodes: readonly Server[]): NodeCommand =>
+  on(node, 'ovn-nbctl', '--timeout=20', '--wait=sb', ...logicalPorts(labNodes));

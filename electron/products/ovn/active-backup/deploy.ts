@@ -34,20 +34,21 @@ export type Active = Readonly<Record<'nb' | 'sb', Server>>;
  */
 export function deploySteps(lab: Lab): readonly Step[] {
   const { request, subnets, image } = lab;
-  const places = placesOf(requestedNodes(request, lab.found), subnets);
-  const active = chooseActiveNodes(places, lab);
-  const unstartedNodes = places.filter((place) => needsServerStart(place, lab));
+  const labNodes = placesOf(requestedNodes(request, lab.found), subnets);
+  const active = chooseActiveNodes(labNodes, lab);
+  const unstartedNodes = labNodes.filter((labNode) => needsServerStart(labNode, lab));
   const hasNorthd = isNorthdRunning(lab, active.nb);
-  const chains = unstartedNodes.map((place) => [
-    ...backUpStoppedServers(place, active, lab),
-    ...formChain(place, active),
-    ...(place === active.nb ? northdChain(active, places, request.settings['demo'] === true) : []),
-    ...(isSource(place, active) ? [keep(place, active)] : []),
+  const chains = unstartedNodes.map((labNode) => [
+    ...backUpStoppedServers(labNode, active, lab),
+    ...formChain(labNode, active),
+    ...(labNode === active.nb ? northdChain(active, labNodes, request.settings['demo'] === true) : []),
+    ...(isSource(labNode, active) ? [keep(labNode, active)] : []),
   ]);
-  const northdOnlyChains = unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, places, false)];
+  const northdOnlyChains =
+    unstartedNodes.includes(active.nb) || hasNorthd ? [] : [northdChain(active, labNodes, false)];
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn-active-backup', nodeKind(image)),
-    nodesStep(request, places, nodeKind(image), active.nb.node),
+    nodesStep(request, labNodes, nodeKind(image), active.nb.node),
     commandsStep(
       'form',
       `Start the servers with ${active.nb.node} as the active one`,
@@ -56,7 +57,7 @@ export function deploySteps(lab: Lab): readonly Step[] {
         asNodesStart: true,
       },
     ),
-    healthStep(places),
+    healthStep(labNodes),
   ];
 }
 
@@ -65,38 +66,38 @@ export function deploySteps(lab: Lab): readonly Step[] {
  * backup first waits for its source. For a node that is active for both databases, the caller saves the options later,
  * once northd runs.
  */
-export function formChain(place: Server, active: Active): readonly NodeCommand[] {
-  const sources = getSources(place, active);
+export function formChain(labNode: Server, active: Active): readonly NodeCommand[] {
+  const sources = getSources(labNode, active);
   const waits = databases.flatMap(({ id, port }) => {
     const source = sources[id];
-    return source === null ? [] : [on(place.node, 'await-server', source.address.mgmt, String(port))];
+    return source === null ? [] : [on(labNode.node, 'await-server', source.address.mgmt, String(port))];
   });
-  const start = startServers(place.node, sources);
+  const start = startServers(labNode.node, sources);
   // A backup saves its options and then waits for its source. If it connected too early, it would only retry a second
   // later.
-  return waits.length === 0 ? [start] : [keep(place, active), ...waits.slice(-1), start];
+  return waits.length === 0 ? [start] : [keep(labNode, active), ...waits.slice(-1), start];
 }
 
 /**
  * Returns the commands that back up the files of a node's stopped servers. Such a server may have been active, and
  * discards its rows when it starts as a backup.
  */
-function backUpStoppedServers(place: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
+function backUpStoppedServers(labNode: Server, active: Active, { view }: LabNow): readonly NodeCommand[] {
   return databases
     .filter(
       (database) =>
-        active[database.id] !== place && replicaOn(databaseIn(view, database), place.node)?.kind === 'stopped',
+        active[database.id] !== labNode && replicaOn(databaseIn(view, database), labNode.node)?.kind === 'stopped',
     )
-    .map((database) => keepFile(place.node, database));
+    .map((database) => keepFile(labNode.node, database));
 }
 
 /** Whether both servers of the node are active. */
-const isSource = (place: Server, active: Active) =>
-  Object.values(getSources(place, active)).every((one) => one === null);
+const isSource = (labNode: Server, active: Active) =>
+  Object.values(getSources(labNode, active)).every((one) => one === null);
 
 /** Returns the node from which each server of this node replicates. */
-function getSources(place: Server, active: Active): Sources {
-  const source = ({ id }: OvnDatabase) => (active[id].node === place.node ? null : active[id]);
+function getSources(labNode: Server, active: Active): Sources {
+  const source = ({ id }: OvnDatabase) => (active[id].node === labNode.node ? null : active[id]);
   const [nb, sb] = databases.map(source);
   return { nb: nb ?? null, sb: sb ?? null };
 }
@@ -105,14 +106,14 @@ function getSources(place: Server, active: Active): Sources {
  * Builds the command that saves a node's `ovn-ctl` options for its next start. They include northd's on the node with
  * the active Northbound.
  */
-export function keep(place: Server, active: Active): NodeCommand {
-  const northd = place.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
-  return saveOptions(place.node, [...serverOptions(getSources(place, active)), ...northd]);
+export function keep(labNode: Server, active: Active): NodeCommand {
+  const northd = labNode.node === active.nb.node ? northdOptions(active.nb, active.sb) : [];
+  return saveOptions(labNode.node, [...serverOptions(getSources(labNode, active)), ...northd]);
 }
 
-function northdChain(active: Active, places: readonly Server[], demo: boolean): readonly NodeCommand[] {
+function northdChain(active: Active, labNodes: readonly Server[], demo: boolean): readonly NodeCommand[] {
   const { node } = active.nb;
-  return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalSwitch(node, places)] : [])];
+  return [startNorthd(node, active.nb, active.sb), ...(demo ? [logicalSwitch(node, labNodes)] : [])];
 }
 
 /**
@@ -121,8 +122,8 @@ function northdChain(active: Active, places: readonly Server[], demo: boolean): 
  * @throws LabError 'input/invalid' if the user must first decide which rows to keep: in a split brain, or if several
  *   servers are stopped
  */
-function chooseActiveNodes(places: readonly Server[], { view }: LabNow): Active {
-  const [first] = places;
+function chooseActiveNodes(labNodes: readonly Server[], { view }: LabNow): Active {
+  const [first] = labNodes;
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
   const chooseActiveNode = (database: OvnDatabase) => {
     const [node, other] = activeNodes(view, database);
@@ -132,7 +133,7 @@ function chooseActiveNodes(places: readonly Server[], { view }: LabNow): Active 
         fix: 'Repair the split first.',
       });
     }
-    const replicas = places.flatMap((place) => replicaOn(databaseIn(view, database), place.node) ?? []);
+    const replicas = labNodes.flatMap((labNode) => replicaOn(databaseIn(view, database), labNode.node) ?? []);
     const withRows = replicas.filter(({ kind }) => kind === 'stopped' || kind === 'standby');
     const stopped = withRows.filter(({ kind }) => kind === 'stopped').map((one) => one.node);
     const [stoppedNode, secondStoppedNode] = stopped;
@@ -148,7 +149,7 @@ function chooseActiveNodes(places: readonly Server[], { view }: LabNow): Active 
         fix: 'Start or promote the servers of the node whose rows you want to keep, then finish the lab.',
       });
     }
-    return places.find((place) => place.node === (node ?? stoppedNode)) ?? first;
+    return labNodes.find((labNode) => labNode.node === (node ?? stoppedNode)) ?? first;
   };
   const [nb = first, sb = first] = databases.map(chooseActiveNode);
   return { nb, sb };

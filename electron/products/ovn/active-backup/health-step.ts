@@ -35,8 +35,8 @@ function describeMissingNorthd(view: LabView): string | null {
 }
 
 /** Waits until one server of each database is active, all others have its rows, and northd runs on the active node. */
-export function healthStep(places: readonly Server[]): StepOf<'wait'> {
-  const nodes = places.map(({ node }) => node);
+export function healthStep(labNodes: readonly Server[]): StepOf<'wait'> {
+  const nodes = labNodes.map(({ node }) => node);
   return {
     kind: 'wait',
     id: 'health',

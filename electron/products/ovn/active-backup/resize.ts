@@ -25,7 +25,7 @@ export function addSteps(lab: Lab & { readonly node: string }): readonly Step[] 
     commandsStep(
       `join:${node}`,
       `Start the servers of ${node} as backups`,
-      added.map((place) => formChain(place, active)),
+      added.map((labNode) => formChain(labNode, active)),
     ),
     // Wait only for the new node, so that another, broken backup does not make the join fail.
     healthStep(added),

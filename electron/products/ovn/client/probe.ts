@@ -97,8 +97,8 @@ export function clientAddress(
  */
 export function allRemotes(lab: ObservedLab, clients: OvsdbClients | undefined, database: DatabaseView): string | null {
   if (clients === undefined) return null;
-  const remoteOf = (node: string) => clientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
-  return quorumOf(database).members.flatMap(remoteOf).join(',');
+  const getRemote = (node: string) => clientAddress(lab, clients, database.id === 'sb' ? 'sb' : 'nb', node) ?? [];
+  return quorumOf(database).members.flatMap(getRemote).join(',');
 }
 
 /**
@@ -131,9 +131,9 @@ export function ovsdbProbe(
       : await Promise.all([readListeners(sockets, database), readCertificate(sockets, certificate)]);
     return JSON.stringify([address, nodeId, since, settings]);
   };
-  const addressOf = (node: string) => clientAddress(lab, clients, id, node);
+  const getAddress = (node: string) => clientAddress(lab, clients, id, node);
   return {
-    addressOf: ({ node }) => addressOf(node),
+    addressOf: ({ node }) => getAddress(node),
     configured: (from, { address }) => otherRemote(getRemotes(from), address),
     hasOwnLogin: clients.serverCertificate !== undefined,
     sharesLogins: id === 'sb',
@@ -173,11 +173,11 @@ export function ovsdbProbe(
       const client = only.includes(quote.node) ? quote.node : (only[0] ?? quote.node);
       const correctedRemotes = (getRemotes(client) ?? '').replaceAll(
         /(?:tcp|ssl):([\d.]+):\d+/g,
-        (remote, host: string) => addressOf(lab.nodes.at(host) ?? '') ?? remote,
+        (remote, host: string) => getAddress(lab.nodes.at(host) ?? '') ?? remote,
       );
       const key = remoteKeys[id];
       const command = setRemotesLine(id, correctedRemotes);
-      const cause = `${key} on ${listed(only)} has ${address}, but the server listens for clients on ${addressOf(node)}.`;
+      const cause = `${key} on ${listed(only)} has ${address}, but the server listens for clients on ${getAddress(node)}.`;
       return advise(name, `${cause} Set it${only.length > 1 ? ' on each' : ''}`, { do: 'type', node: client, command });
     },
   };

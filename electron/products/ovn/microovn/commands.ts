@@ -59,14 +59,14 @@ export function revokeToken(peer: string, node: string): NodeCommand {
  * images may not have it yet.
  * @param demo whether to also add the workload port `vmK` of node-K
  */
-export function integrationBridge(place: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {
+export function integrationBridge(labNode: OvnPlace, datapath: DatapathType, demo: boolean): NodeCommand {
   const bridge = splitArgs(`--may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`);
-  return mtuCommand(place.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(place) : []), '--']);
+  return mtuCommand(labNode.node, 'microovn.ovs-vsctl', [...bridge, ...(demo ? workloadPort(labNode) : []), '--']);
 }
 
 /** Builds a command that creates the logical switch ls0 with the ports of these nodes, if they do not exist. */
-export const logicalSwitch = (peer: string, places: readonly OvnPlace[]): NodeCommand =>
-  on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...logicalPorts(places));
+export const logicalSwitch = (peer: string, labNodes: readonly OvnPlace[]): NodeCommand =>
+  on(peer, 'microovn.ovn-nbctl', '--timeout=20', ...logicalPorts(labNodes));
 
 const splitArgs = (line: string) => line.split(' ');
 

@@ -39,36 +39,36 @@ export function readSettings({ settings }: LabRequest): { form: boolean; electio
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { form, demo } = readSettings(request);
-  const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const labNodes = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
   const kind = nodeKind(request, image);
   const infrastructureSteps = [
     ...imageAndNetworkSteps(request, subnets, 'microovn', kind),
-    nodesStep(request, places, kind),
-    readyStep(places),
+    nodesStep(request, labNodes, kind),
+    readyStep(labNodes),
   ];
   if (!form) return infrastructureSteps;
   const members = membersOf(lab);
-  const first = places.find(({ node }) => members.has(node)) ?? places[0];
+  const first = labNodes.find(({ node }) => members.has(node)) ?? labNodes[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const joining = places.filter(({ node }) => node !== first.node && !members.has(node));
+  const joining = labNodes.filter(({ node }) => node !== first.node && !members.has(node));
   // The first three members get the service `central` and the votes, so the others join in a second wave.
   const freeVoterSlots = Math.max(0, 3 - Math.max(1, members.size));
   const waves = [joining.slice(0, freeVoterSlots), joining.slice(freeVoterSlots)];
   const tokens = joining.map(({ node }) => tokenStep(first.node, node, members.size > 0));
   // A new cluster gets its ports first, so that ovn-northd processes them during the joins. An existing cluster may
   // have no quorum until the joins are done.
-  const ports = switchSteps(request, first.node, places);
+  const ports = switchSteps(request, first.node, labNodes);
   const [portStepsBeforeJoins, portStepsAfterJoins] = members.size === 0 ? [ports, []] : [[], ports];
-  const health = healthStep(places, demo);
+  const health = healthStep(labNodes, demo);
   return [
     ...infrastructureSteps,
     ...(members.has(first.node) ? [] : [bootstrapStep(first.node)]),
     ...(members.size === 0 ? [] : joining.flatMap(({ node }) => resetSteps(lab.view, node))),
     ...together([...tokens, ...portStepsBeforeJoins]),
     ...waves.flatMap((wave) => together(wave.map(({ node }) => joinStep(node)))),
-    ...together([...portStepsAfterJoins, workloadStep(request, places)]),
-    ...healthAndPacketSteps(lab, places, demo, health),
-    ...exampleSteps(lab, 'microovn.', places),
+    ...together([...portStepsAfterJoins, workloadStep(request, labNodes)]),
+    ...healthAndPacketSteps(lab, labNodes, demo, health),
+    ...exampleSteps(lab, 'microovn.', labNodes),
   ];
 }
 
@@ -86,9 +86,9 @@ function resetSteps(view: LabView | null, node: string): readonly Step[] {
 }
 
 /** A step that waits for the MicroOVN daemons of these nodes, which run even before there is a cluster. */
-export function readyStep(places: readonly Pick<OvnPlace, 'node'>[]): Step {
-  const names = places.length === 1 ? `:${places[0]?.node}` : '';
-  const chains = places.map(({ node }) => [waitReady(node)]);
+export function readyStep(labNodes: readonly Pick<OvnPlace, 'node'>[]): Step {
+  const names = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
+  const chains = labNodes.map(({ node }) => [waitReady(node)]);
   return commandsStep(`ready${names}`, 'Wait for the daemons', chains, {
     timeout: 65_000,
     asNodesStart: true,
@@ -125,19 +125,19 @@ export function joinStep(node: string, undo?: readonly NodeCommand[]): CommandsS
 }
 
 /** With the setting `demo`, creates the logical switch ls0 with a port for each of these nodes. */
-export function switchSteps(request: LabRequest, peer: string, places: readonly OvnPlace[]): readonly CommandsStep[] {
+export function switchSteps(request: LabRequest, peer: string, labNodes: readonly OvnPlace[]): readonly CommandsStep[] {
   if (!readSettings(request).demo) return [];
   const options = { timeout: 90_000, busy: hasNoLeader, explain };
-  return [commandsStep('switch', 'Create the logical ports', [[logicalSwitch(peer, places)]], options)];
+  return [commandsStep('switch', 'Create the logical ports', [[logicalSwitch(peer, labNodes)]], options)];
 }
 
 /** Prepares these nodes for workloads. With the setting `demo`, also gives each one a workload for its port on ls0. */
-export function workloadStep(request: LabRequest, places: readonly OvnPlace[]): CommandsStep {
-  const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
+export function workloadStep(request: LabRequest, labNodes: readonly OvnPlace[]): CommandsStep {
+  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   const { demo } = readSettings(request);
-  const chains = places.map((place) => [
-    integrationBridge(place, datapathOf(request), demo),
-    ...(demo ? [on(place.node, 'workload-ports')] : []),
+  const chains = labNodes.map((labNode) => [
+    integrationBridge(labNode, datapathOf(request), demo),
+    ...(demo ? [on(labNode.node, 'workload-ports')] : []),
   ]);
   const [id, title] = demo ? ['demo', 'Connect the workload ports'] : ['mtu', 'Set the MTU for workloads'];
   return commandsStep(`${id}${suffix}`, title, chains, { timeout: 90_000, explain });

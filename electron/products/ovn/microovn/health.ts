@@ -10,8 +10,8 @@ import { waitForPort } from '../workloads/demo-ports.ts';
  * Waits until all nodes are members with their final role, every database has its replicas and a leader, and all
  * chassis exist.
  */
-export function healthStep(places: readonly OvnPlace[], demo: boolean): StepOf<'wait'> {
-  const nodes = places.map(({ node }) => node);
+export function healthStep(labNodes: readonly OvnPlace[], demo: boolean): StepOf<'wait'> {
+  const nodes = labNodes.map(({ node }) => node);
   return {
     kind: 'wait',
     id: 'health',

@@ -33,19 +33,19 @@ import { chassisOptionsStep } from '../chassis-options.ts';
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const { demo } = readSettings(request);
-  const place = placeOf(node, subnets);
+  const labNode = placeOf(node, subnets);
   const peer = choosePeer(lab, node);
   const member = membersOf(lab).has(node);
   const undo = [on(peer, 'microovn', 'cluster', 'remove', node, '--force')];
   return [
-    nodesStep(request, [place], nodeKind(request, image)),
-    readyStep([place]),
+    nodesStep(request, [labNode], nodeKind(request, image)),
+    readyStep([labNode]),
     ...(member ? [] : [tokenStep(peer, node, true), joinStep(node, undo)]),
-    ...switchSteps(request, peer, [place]),
-    workloadStep(request, [place]),
+    ...switchSteps(request, peer, [labNode]),
+    workloadStep(request, [labNode]),
     chassisOptionsStep(lab, node, 'microovn.'),
     joinedStep(node, demo),
-    joinedPacketStep(place, placeOf(peer, subnets)),
+    joinedPacketStep(labNode, placeOf(peer, subnets)),
   ];
 }
 

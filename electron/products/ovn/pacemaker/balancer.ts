@@ -60,8 +60,8 @@ const memoryMiB = 128;
  * @throws LabError 'internal' if its image has no tag
  */
 export function balancerSpec(lab: OvnLab, settings: PacemakerSettings): NodeSpec {
-  const place = { node: balancer, number: 0, address: { mgmt: masterIp(lab.subnets, settings) } };
-  return { ...nodeSpec(lab.request, place, balancerKind(balancerTag(lab))), memoryMiB };
+  const labNode = { node: balancer, number: 0, address: { mgmt: masterIp(lab.subnets, settings) } };
+  return { ...nodeSpec(lab.request, labNode, balancerKind(balancerTag(lab))), memoryMiB };
 }
 
 export function balancerTag({ otherImages }: Pick<Lab, 'otherImages'>): string {

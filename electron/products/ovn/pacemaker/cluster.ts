@@ -19,8 +19,8 @@ const keyFiles = ['/etc/corosync/authkey', '/var/lib/pcsd/known-hosts', '/var/li
  * token that lets pcs on any node control all nodes. With a password, pcs would request a token from pcsd on every
  * node, and starting pcsd takes 3 s of processor time each.
  */
-function keySteps(executingNode: string, places: readonly OvnPlace[]): readonly Step[] {
-  const hosts = places.flatMap((place) => [place.node, `addr=${place.address.mgmt}`]);
+function keySteps(executingNode: string, labNodes: readonly OvnPlace[]): readonly Step[] {
+  const hosts = labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]);
   return [
     commandsStep(
       'keys',
@@ -45,7 +45,7 @@ function keySteps(executingNode: string, places: readonly OvnPlace[]): readonly 
         note: 'With `pcs host auth … -u hacluster` and the password of that user, every node would get its own token.',
       },
     ),
-    ...copySteps('copy-keys', 'the keys', executingNode, places, keyFiles),
+    ...copySteps('copy-keys', 'the keys', executingNode, labNodes, keyFiles),
   ];
 }
 
@@ -53,10 +53,10 @@ function copySteps(
   id: string,
   what: string,
   from: string,
-  places: readonly Pick<OvnPlace, 'node'>[],
+  labNodes: readonly Pick<OvnPlace, 'node'>[],
   paths: readonly string[],
 ): readonly Step[] {
-  const to = places.map(({ node }) => node).filter((node) => node !== from);
+  const to = labNodes.map(({ node }) => node).filter((node) => node !== from);
   if (to.length === 0) return [];
   return [{ kind: 'copy', id, title: `Copy ${what} to ${to.join(', ')}`, timeout: 30_000, from, to, paths }];
 }
@@ -65,8 +65,8 @@ function copySteps(
  * Plans the authentication of nodes that join: sets a password on each, then lets pcs on all nodes of the cluster
  * control them (`pcs host auth`).
  */
-export function authSteps(executingNode: string, places: readonly OvnPlace[]): readonly Step[] {
-  const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
+export function authSteps(executingNode: string, labNodes: readonly OvnPlace[]): readonly Step[] {
+  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   return [
     commandsStep(
       `password${suffix}`,
@@ -79,10 +79,10 @@ export function authSteps(executingNode: string, places: readonly OvnPlace[]): r
     commandsStep(
       `pcsd${suffix}`,
       'Set the password and wait for pcsd',
-      places.map(({ node }) => openPcsd(node)),
+      labNodes.map(({ node }) => openPcsd(node)),
     ),
-    commandsStep(`auth${suffix}`, `Let pcs control ${places.map(({ node }) => node).join(', ')}`, [
-      [authorise(executingNode, places)],
+    commandsStep(`auth${suffix}`, `Let pcs control ${labNodes.map(({ node }) => node).join(', ')}`, [
+      [authorise(executingNode, labNodes)],
     ]),
   ];
 }
@@ -96,14 +96,14 @@ export function authSteps(executingNode: string, places: readonly OvnPlace[]): r
 export function setupSteps(
   { name }: LabRequest,
   executingNode: string,
-  places: readonly OvnPlace[],
+  labNodes: readonly OvnPlace[],
   settings: PacemakerSettings,
   hasRunBefore: boolean,
 ): readonly Step[] {
-  const nodes = places.map(({ node }) => node);
+  const nodes = labNodes.map(({ node }) => node);
   const local = ['--corosync_conf', corosyncConf, ...(hasRunBefore ? ['--overwrite'] : [])];
   return [
-    ...keySteps(executingNode, places),
+    ...keySteps(executingNode, labNodes),
     commandsStep(
       'setup',
       'Set up the cluster',

@@ -43,11 +43,11 @@ export const openPcsd = (node: string): readonly NodeCommand[] => [
  * Builds the command that lets pcs on one node control others. The password is read from stdin, because `ps` shows
  * arguments.
  */
-export const authorise = (node: string, places: readonly OvnPlace[]): NodeCommand => ({
+export const authorise = (node: string, labNodes: readonly OvnPlace[]): NodeCommand => ({
   ...pcs(
     node,
     'host auth',
-    ...places.flatMap((place) => [place.node, `addr=${place.address.mgmt}`]),
+    ...labNodes.flatMap((labNode) => [labNode.node, `addr=${labNode.address.mgmt}`]),
     ...['-u', 'hacluster'],
   ),
   stdin: [{ captured: 'hacluster' }],
@@ -82,19 +82,19 @@ export const forgetMember = (executingNode: string, node: string): NodeCommand =
  * Builds the command that configures a node as a chassis that connects to the virtual IP address. With the setting
  * `demo`, it also adds the node's workload port.
  */
-export function chassisSettings(place: OvnPlace, ip: string, settings: PacemakerSettings): NodeCommand {
+export function chassisSettings(labNode: OvnPlace, ip: string, settings: PacemakerSettings): NodeCommand {
   const { nb, sb } = remotes(ip, settings);
   return on(
-    place.node,
+    labNode.node,
     ...'ovs-vsctl --timeout=20 set open_vswitch .'.split(' '),
-    `external-ids:system-id=${place.node}`,
-    `external-ids:hostname=${place.node}`,
+    `external-ids:system-id=${labNode.node}`,
+    `external-ids:hostname=${labNode.node}`,
     `external-ids:ovn-remote="${sb}"`,
     `external-ids:ovn-nb="${nb}"`,
     'external-ids:ovn-encap-type=geneve',
-    `external-ids:ovn-encap-ip=${place.address.underlay}`,
+    `external-ids:ovn-encap-ip=${labNode.address.underlay}`,
     ...'-- --may-exist add-br br-int -- set bridge br-int datapath_type=netdev fail_mode=secure'.split(' '),
-    ...(settings.demo ? workloadPort(place) : []),
+    ...(settings.demo ? workloadPort(labNode) : []),
   );
 }
 

@@ -33,14 +33,14 @@ import { tlsSteps } from './tls.ts';
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const settings = readSettings(request);
-  const places = requestedNodes(request, membersOf(lab.found)).map((node) => placeOf(node, subnets));
+  const labNodes = requestedNodes(request, membersOf(lab.found)).map((node) => placeOf(node, subnets));
   const configured = configuredOf(lab);
   const nodesWithoutConf = withoutFile(lab, configured);
-  const first = places.find(({ node }) => configured.has(node) && !nodesWithoutConf.includes(node)) ?? places[0];
+  const first = labNodes.find(({ node }) => configured.has(node) && !nodesWithoutConf.includes(node)) ?? labNodes[0];
   if (first === undefined) throw new LabError('internal', 'The lab has no nodes.');
-  const unconfiguredNodes = places.filter(({ node }) => !configured.has(node));
+  const unconfiguredNodes = labNodes.filter(({ node }) => !configured.has(node));
   const hasRunBefore = membersOf(lab.found).nodes.some(({ state }) => state !== 'created');
-  const names = places.map(({ node }) => node);
+  const names = labNodes.map(({ node }) => node);
   const hasBalancerStarted = lab.found.nodes.some((node) => isBalancer(node) && node.state !== 'created');
   const prepare = (isClusterRunning: boolean) =>
     prepareSteps(
@@ -55,25 +55,25 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
     ...(configured.size === 0 ? [] : returnSteps(lab.view, names, noConsent)),
     ...imageAndNetworkSteps(request, subnets, 'pacemaker', pacemakerNode(request, image)),
     ...(settings.balanced ? [balancerImageStep(lab)] : []),
-    allNodesStep(lab, settings, places),
+    allNodesStep(lab, settings, labNodes),
     ...tlsSteps(settings, unconfiguredNodes, configured.size === 0),
     ...(unconfiguredNodes.length === 0 || configured.size === 0 ? [] : authSteps(first.node, unconfiguredNodes)),
     ...(configured.size === 0
-      ? [...setupSteps(request, first.node, places, settings, hasRunBefore), ...prepare(false), startStep(names)]
+      ? [...setupSteps(request, first.node, labNodes, settings, hasRunBefore), ...prepare(false), startStep(names)]
       : [...shareSteps(first.node, nodesWithoutConf), startStep(names.filter((node) => configured.has(node)))]),
     propertiesStep(first.node, settings),
     ...(configured.size === 0
       ? []
-      : [...unconfiguredNodes.map((place) => joinStep(first.node, place)), ...prepare(true)]),
+      : [...unconfiguredNodes.map((labNode) => joinStep(first.node, labNode)), ...prepare(true)]),
     ...(settings.balanced
       ? [configureStep('Configure the servers in HAProxy', names, subnets, settings, { reload: hasBalancerStarted })]
       : []),
     pushStep(first.node),
     promotedStep(first.node, names, masterIp(subnets, settings), settings),
-    clientsStep(places, masterIp(subnets, settings), settings),
+    clientsStep(labNodes, masterIp(subnets, settings), settings),
     health,
     ...writeSteps(first.node, masterIp(subnets, settings), settings),
-    ...packetSteps(lab, places, settings.demo, health),
+    ...packetSteps(lab, labNodes, settings.demo, health),
   ];
 }
 
@@ -91,13 +91,13 @@ function balancerImageStep(lab: OvnLab): Step {
 }
 
 /** A step that starts all nodes at once. A lab with a node that was never started has therefore never been set up. */
-function allNodesStep(lab: OvnLab, settings: PacemakerSettings, places: readonly OvnPlace[]): Step {
-  const nodes = places.map((place) => nodeSpec(lab.request, place, pacemakerNode(lab.request, lab.image)));
+function allNodesStep(lab: OvnLab, settings: PacemakerSettings, labNodes: readonly OvnPlace[]): Step {
+  const nodes = labNodes.map((labNode) => nodeSpec(lab.request, labNode, pacemakerNode(lab.request, lab.image)));
   const balancerSuffix = settings.balanced ? ` and the ${balancer}` : '';
   return {
     kind: 'nodes',
     id: 'nodes',
-    title: `Start ${places.length} nodes${balancerSuffix}`,
+    title: `Start ${labNodes.length} nodes${balancerSuffix}`,
     timeout: 120_000,
     nodes: settings.balanced ? [...nodes, balancerSpec(lab, settings)] : nodes,
   };
@@ -131,24 +131,24 @@ export function configuredOf({ found, view }: LabNow): ReadonlySet<string> {
 }
 
 /** A step that configures these nodes as chassis, and starts OVN's daemons, which connect to the virtual IP address. */
-export function clientsStep(places: readonly OvnPlace[], ip: string, settings: PacemakerSettings): Step {
-  const [first] = places;
-  const demo = (place: OvnPlace): readonly NodeCommand[] =>
+export function clientsStep(labNodes: readonly OvnPlace[], ip: string, settings: PacemakerSettings): Step {
+  const [first] = labNodes;
+  const demo = (labNode: OvnPlace): readonly NodeCommand[] =>
     settings.demo
-      ? [on(place.node, 'workload-ports'), ...(place === first ? [createLogicalPorts(place.node, places)] : [])]
+      ? [on(labNode.node, 'workload-ports'), ...(labNode === first ? [createLogicalPorts(labNode.node, labNodes)] : [])]
       : [];
   return commandsStep(
-    places.length === 1 ? `clients:${first?.node}` : 'clients',
+    labNodes.length === 1 ? `clients:${first?.node}` : 'clients',
     "Start OVN's daemons",
-    places.map((place) => [
-      on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-      chassisSettings(place, ip, settings),
-      on(place.node, 'sv', 'up', ...clients(settings)),
-      mtuCommand(place.node),
-      ...demo(place),
+    labNodes.map((labNode) => [
+      on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
+      chassisSettings(labNode, ip, settings),
+      on(labNode.node, 'sv', 'up', ...clients(settings)),
+      mtuCommand(labNode.node),
+      ...demo(labNode),
     ]),
   );
 }
 
-const createLogicalPorts = (node: string, places: readonly OvnPlace[]) =>
-  on(node, 'ovn-nbctl', '--timeout=20', ...logicalPorts(places));
+const createLogicalPorts = (node: string, labNodes: readonly OvnPlace[]) =>
+  on(node, 'ovn-nbctl', '--timeout=20', ...logicalPorts(labNodes));

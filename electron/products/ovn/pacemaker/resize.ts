@@ -35,7 +35,7 @@ import { quoted } from '../../../../shared/verdict/remedy.ts';
 export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step[] {
   const { request, subnets, image, node } = lab;
   const settings = settingsOf(request);
-  const place = placeOf(node, subnets);
+  const labNode = placeOf(node, subnets);
   refuseWithoutBalancer(request, lab.found);
   const configured = configuredOf(lab);
   const peer = peerOf(lab, configured, node);
@@ -45,14 +45,14 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   return [
     // A constraint outlives the removal of its node, so an old one could promote the new, empty node of the same name.
     ...returnSteps(lab.view, [node], noConsent),
-    nodesStep(request, [place], pacemakerNode(request, image)),
+    nodesStep(request, [labNode], pacemakerNode(request, image)),
     ...(configured.has(node)
       ? [...shareSteps(peer, withoutFile(lab, configured)), startStep([node])]
       : [
-          ...tlsSteps(settings, [place], false),
-          ...authSteps(peer, [place]),
+          ...tlsSteps(settings, [labNode], false),
+          ...authSteps(peer, [labNode]),
           {
-            ...joinStep(peer, place),
+            ...joinStep(peer, labNode),
             undo: [
               pcs(peer, 'cluster node remove', node, '--force', '--skip-offline'),
               ...listConnectedMembers(lab, configured, node).map((executingNode) => forgetMember(executingNode, node)),
@@ -67,10 +67,10 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
           }),
         ]
       : []),
-    clientsStep([place], masterIp(subnets, settings), settings),
+    clientsStep([labNode], masterIp(subnets, settings), settings),
     chassisOptionsStep(lab, node),
     healthStep(names, demo),
-    joinedPacketStep(place, placeOf(peer, subnets)),
+    joinedPacketStep(labNode, placeOf(peer, subnets)),
   ];
 }
 

@@ -44,18 +44,18 @@ export const agentCertificates = (database: 'nb' | 'sb'): readonly string[] => [
  */
 export function tlsSteps(
   settings: PacemakerSettings,
-  places: readonly OvnPlace[],
+  labNodes: readonly OvnPlace[],
   withAuthority: boolean,
 ): readonly Step[] {
-  if (!usesTls(settings) || places.length === 0) return [];
-  const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
+  if (!usesTls(settings) || labNodes.length === 0) return [];
+  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   const link = (node: string, target: string, name: string) => ({ node, words: ['ln', '-sfn', target, name] });
   return [
-    ...certificateSteps(places, withAuthority),
+    ...certificateSteps(labNodes, withAuthority),
     commandsStep(
       `certificate-names${suffix}`,
       'Link the certificates with the same names on every node',
-      places.map(({ node }) => {
+      labNodes.map(({ node }) => {
         const { key, certificate } = certificateOf(node);
         return [link(node, key, sharedLinks.key), link(node, certificate, sharedLinks.certificate)];
       }),

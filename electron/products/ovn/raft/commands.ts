@@ -44,19 +44,19 @@ export const controlSocket = (database: OvnDatabase) => `/var/run/ovn/ovn${datab
 export const clientSocket = (database: OvnDatabase) => `unix:/var/run/ovn/ovn${database.id}_db.sock`;
 
 /** Formats the address at which a node's server talks Raft, e.g. `tcp:172.28.31.12:6643`. */
-export const raftAddress = (database: OvnDatabase, place: OvnPlace, transport: Transport) =>
-  `${transport}:${place.address.mgmt}:${database.raftPort}`;
+export const raftAddress = (database: OvnDatabase, labNode: OvnPlace, transport: Transport) =>
+  `${transport}:${labNode.address.mgmt}:${database.raftPort}`;
 
 /** Builds the command that creates the database file of a cluster's first server. */
-export function createCluster(database: OvnDatabase, place: OvnPlace, transport: Transport, electionTimerMs: number) {
+export function createCluster(database: OvnDatabase, labNode: OvnPlace, transport: Transport, electionTimerMs: number) {
   return on(
-    place.node,
+    labNode.node,
     'ovsdb-tool',
     `--election-timer=${electionTimerMs}`,
     'create-cluster',
     databaseFile(database),
     `/usr/share/ovn/ovn-${database.id}.ovsschema`,
-    raftAddress(database, place, transport),
+    raftAddress(database, labNode, transport),
   );
 }
 
@@ -64,14 +64,14 @@ export function createCluster(database: OvnDatabase, place: OvnPlace, transport:
  * Builds the command that creates the database file of a further server. When that server starts, it joins the cluster
  * of `remote`.
  */
-export function joinCluster(database: OvnDatabase, place: OvnPlace, remote: OvnPlace, transport: Transport) {
+export function joinCluster(database: OvnDatabase, labNode: OvnPlace, remote: OvnPlace, transport: Transport) {
   return on(
-    place.node,
+    labNode.node,
     'ovsdb-tool',
     'join-cluster',
     databaseFile(database),
     database.name,
-    raftAddress(database, place, transport),
+    raftAddress(database, labNode, transport),
     raftAddress(database, remote, transport),
   );
 }
@@ -80,8 +80,9 @@ export function joinCluster(database: OvnDatabase, place: OvnPlace, remote: OvnP
  * Returns the Open vSwitch settings with the addresses of all servers: `ovn-remote` for the Southbound, and `ovn-nb`
  * for ovn-northd and ovn-nbctl.
  */
-export function remoteSettings(places: readonly OvnPlace[], transport: Transport): readonly string[] {
-  const formatRemotes = (port: number) => places.map((place) => `${transport}:${place.address.mgmt}:${port}`).join(',');
+export function remoteSettings(labNodes: readonly OvnPlace[], transport: Transport): readonly string[] {
+  const formatRemotes = (port: number) =>
+    labNodes.map((labNode) => `${transport}:${labNode.address.mgmt}:${port}`).join(',');
   return [`external-ids:ovn-remote="${formatRemotes(6642)}"`, `external-ids:ovn-nb="${formatRemotes(6641)}"`];
 }
 
@@ -90,22 +91,22 @@ export function remoteSettings(places: readonly OvnPlace[], transport: Transport
  * port in the same transaction.
  */
 export function chassisSettings(
-  place: OvnPlace,
-  places: readonly OvnPlace[],
+  labNode: OvnPlace,
+  labNodes: readonly OvnPlace[],
   { transport, datapath, demo }: OvnSettings,
 ) {
   return on(
-    place.node,
+    labNode.node,
     ...splitArgs('ovs-vsctl --timeout=20 set'),
     'open_vswitch',
     '.',
-    `external-ids:system-id=${place.node}`,
-    `external-ids:hostname=${place.node}`,
-    ...remoteSettings(places, transport),
+    `external-ids:system-id=${labNode.node}`,
+    `external-ids:hostname=${labNode.node}`,
+    ...remoteSettings(labNodes, transport),
     'external-ids:ovn-encap-type=geneve',
-    `external-ids:ovn-encap-ip=${place.address.underlay}`,
+    `external-ids:ovn-encap-ip=${labNode.address.underlay}`,
     ...splitArgs(`-- --may-exist add-br br-int -- set bridge br-int datapath_type=${datapath} fail_mode=secure`),
-    ...(demo ? workloadPort(place) : []),
+    ...(demo ? workloadPort(labNode) : []),
   );
 }
 

@@ -46,21 +46,21 @@ export function readSettings(request: LabRequest): OvnSettings {
 export function deploySteps(lab: OvnLab): readonly Step[] {
   const { request, subnets, image } = lab;
   const { transport, demo } = readSettings(request);
-  const places = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
+  const labNodes = requestedNodes(request, lab.found).map((node) => placeOf(node, subnets));
   const startedNodes = new Set(lab.found.nodes.filter(({ state }) => state !== 'created').map(({ node }) => node));
-  const servers = serversAmong(request, places);
-  const clients = places.filter((place) => !servers.includes(place));
-  const chains = servers.map((place) => [
-    ...formChain(request, place, servers, lab.view, startedNodes.has(place.node)),
-    ...(demo && place === places[0] ? demoCommands(place, places, lab.view === null) : []),
+  const servers = serversAmong(request, labNodes);
+  const clients = labNodes.filter((labNode) => !servers.includes(labNode));
+  const chains = servers.map((labNode) => [
+    ...formChain(request, labNode, servers, lab.view, startedNodes.has(labNode.node)),
+    ...(demo && labNode === labNodes[0] ? demoCommands(labNode, labNodes, lab.view === null) : []),
   ]);
-  const withoutCertificate = places.filter(({ node }) => !hasCertificate(lab, node));
-  const health = healthStep(request, places);
+  const withoutCertificate = labNodes.filter(({ node }) => !hasCertificate(lab, node));
+  const health = healthStep(request, labNodes);
   return [
     ...imageAndNetworkSteps(request, subnets, 'ovn', ovnNode(request, image)),
-    nodesStep(request, places, ovnNode(request, image)),
+    nodesStep(request, labNodes, ovnNode(request, image)),
     ...(transport === 'ssl' && withoutCertificate.length > 0
-      ? certificateSteps(withoutCertificate, withoutCertificate.length === places.length)
+      ? certificateSteps(withoutCertificate, withoutCertificate.length === labNodes.length)
       : []),
     commandsStep(
       'form',
@@ -74,12 +74,12 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
           commandsStep(
             'chassis',
             'Connect the other nodes as chassis',
-            clients.map((place) => chassisChain(request, place, servers)),
+            clients.map((labNode) => chassisChain(request, labNode, servers)),
             { timeout: 180_000 },
           ),
         ]),
-    ...healthAndPacketSteps(lab, places, demo, health),
-    ...exampleSteps(lab, '', places),
+    ...healthAndPacketSteps(lab, labNodes, demo, health),
+    ...exampleSteps(lab, '', labNodes),
   ];
 }
 
@@ -89,32 +89,32 @@ export function deploySteps(lab: OvnLab): readonly Step[] {
  */
 export function formChain(
   request: LabRequest,
-  place: OvnPlace,
+  labNode: OvnPlace,
   /** The nodes with database servers. */
-  places: readonly OvnPlace[],
+  labNodes: readonly OvnPlace[],
   /** The lab's current state, or null if no node has ever run. */
   view: LabView | null,
   /** Whether the node has run before, so that it may have servers or files. */
   hasRunBefore: boolean,
 ): readonly NodeCommand[] {
-  if (!hasServers(request, place.node)) return chassisChain(request, place, places);
+  if (!hasServers(request, labNode.node)) return chassisChain(request, labNode, labNodes);
   const { transport, electionTimer } = readSettings(request);
-  const missing = databases.filter((database) => !hasRunBefore || !hasDatabaseServer(view, database, place.node));
+  const missing = databases.filter((database) => !hasRunBefore || !hasDatabaseServer(view, database, labNode.node));
   const files = missing.flatMap((database) => {
-    const remote = chooseServerToJoin(view, database, place, places);
+    const remote = chooseServerToJoin(view, database, labNode, labNodes);
     return remote === null
-      ? [...buildExistingClusterChecks(view, database), createCluster(database, place, transport, electionTimer)]
-      : joinCluster(database, place, remote, transport);
+      ? [...buildExistingClusterChecks(view, database), createCluster(database, labNode, transport, electionTimer)]
+      : joinCluster(database, labNode, remote, transport);
   });
   return [
     // An interrupted attempt can leave a file without a server.
-    ...(hasRunBefore && missing.length > 0 ? [on(place.node, 'rm', '-f', ...missing.map(databaseFile))] : []),
+    ...(hasRunBefore && missing.length > 0 ? [on(labNode.node, 'rm', '-f', ...missing.map(databaseFile))] : []),
     ...files,
     // The node has just started, so its supervisor may not be ready.
-    on(place.node, 'wait-for', ...services.servers.map(supervised)),
+    on(labNode.node, 'wait-for', ...services.servers.map(supervised)),
     // The servers connect to each other while Open vSwitch creates its bridges.
-    on(place.node, 'sv', 'up', ...services.servers),
-    ...chassisChain(request, place, places),
+    on(labNode.node, 'sv', 'up', ...services.servers),
+    ...chassisChain(request, labNode, labNodes),
   ];
 }
 
@@ -130,16 +130,16 @@ function buildExistingClusterChecks(view: LabView | null, database: OvnDatabase)
 }
 
 /** Builds the commands that connect a node, as a chassis, to the databases on these servers. */
-function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
+function chassisChain(request: LabRequest, labNode: OvnPlace, servers: readonly OvnPlace[]): readonly NodeCommand[] {
   const settings = readSettings(request);
   return [
     // On a busy machine Open vSwitch may still be starting. Without this wait, ovs-vsctl(8) fails at once, or only
     // retries after a second.
-    on(place.node, 'wait-for', '/var/run/openvswitch/db.sock'),
-    chassisSettings(place, servers, settings),
-    on(place.node, 'sv', 'up', ...(hasServers(request, place.node) ? services.clients : ['ovn-controller'])),
-    mtuCommand(place.node),
-    ...(settings.demo ? [on(place.node, 'workload-ports')] : []),
+    on(labNode.node, 'wait-for', '/var/run/openvswitch/db.sock'),
+    chassisSettings(labNode, servers, settings),
+    on(labNode.node, 'sv', 'up', ...(hasServers(request, labNode.node) ? services.clients : ['ovn-controller'])),
+    mtuCommand(labNode.node),
+    ...(settings.demo ? [on(labNode.node, 'workload-ports')] : []),
   ];
 }
 
@@ -150,18 +150,18 @@ function chassisChain(request: LabRequest, place: OvnPlace, servers: readonly Ov
 function chooseServerToJoin(
   view: LabView | null,
   { id }: OvnDatabase,
-  place: OvnPlace,
-  places: readonly OvnPlace[],
+  labNode: OvnPlace,
+  labNodes: readonly OvnPlace[],
 ): OvnPlace | null {
   const database = view?.databases.find((one) => one.id === id);
-  const others = places.filter(({ node }) => node !== place.node);
+  const others = labNodes.filter(({ node }) => node !== labNode.node);
   const leader = database === undefined ? null : quorumOf(database).leader;
   // A server that is still joining cannot accept others.
   const serving = others.filter(({ node }) =>
     database?.replicas.some((one) => one.node === node && one.answers && one.kind !== 'joining'),
   );
-  const server = serving.find(({ node }) => node === leader) ?? serving[0] ?? places[0];
-  return server === undefined || server.node === place.node ? null : server;
+  const server = serving.find(({ node }) => node === leader) ?? serving[0] ?? labNodes[0];
+  return server === undefined || server.node === labNode.node ? null : server;
 }
 
 /**
@@ -201,11 +201,11 @@ function hasCertificate(lab: OvnLab, node: string): boolean {
  * so the command can use its local socket. On a busy machine that server may have lost its leadership, and then
  * forwards the write.
  */
-function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
+function demoCommands(labNode: OvnPlace, labNodes: readonly OvnPlace[], isNew: boolean): readonly NodeCommand[] {
   const local = ['--no-leader-only', '--db=unix:/var/run/ovn/ovnnb_db.sock'];
   return [
-    on(place.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
-    on(place.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...logicalPorts(places)),
+    on(labNode.node, 'wait-for', '/var/run/ovn/ovnnb_db.sock'),
+    on(labNode.node, 'ovn-nbctl', ...(isNew ? local : []), '--timeout=20', ...logicalPorts(labNodes)),
   ];
 }
 
@@ -213,10 +213,10 @@ function demoCommands(place: OvnPlace, places: readonly OvnPlace[], isNew: boole
  * Waits until the servers of these nodes are connected, each database has a leader, and the chassis and workload ports
  * exist. After a join this only checks the new node, since a problem of another node does not make the join fail.
  */
-export function healthStep(request: LabRequest, places: readonly OvnPlace[]): StepOf<'wait'> {
+export function healthStep(request: LabRequest, labNodes: readonly OvnPlace[]): StepOf<'wait'> {
   const { demo } = readSettings(request);
-  const servers = serversAmong(request, places).map(({ node }) => node);
-  const nodes = places.map(({ node }) => node);
+  const servers = serversAmong(request, labNodes).map(({ node }) => node);
+  const nodes = labNodes.map(({ node }) => node);
   const [firstNode] = nodes;
   return {
     kind: 'wait',

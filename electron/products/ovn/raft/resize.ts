@@ -34,11 +34,11 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
   const { request, subnets, image, node } = lab;
   const { transport, demo } = readSettings(request);
   const view = viewOf(lab);
-  const place = placeOf(node, subnets);
+  const labNode = placeOf(node, subnets);
   const others = listRunningNodes(lab, subnets).filter((other) => other.node !== node);
   const existingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
   const isServer = hasServers(request, node);
-  const allServers = isServer ? [...existingServers, place] : existingServers;
+  const allServers = isServer ? [...existingServers, labNode] : existingServers;
   // The other nodes only need the new node's address if it has servers.
   const toUpdate = isServer ? others : [];
   const peer = (others.find((other) => other.node === findLeader(view, 'nb')) ?? requireFirst(others)).node;
@@ -50,13 +50,13 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
     return count(voting) < majorityOf(count(members) + 1);
   });
   return [
-    nodesStep(request, [place], ovnNode(request, image)),
-    ...(transport === 'ssl' ? certificateSteps([place], false) : []),
+    nodesStep(request, [labNode], ovnNode(request, image)),
+    ...(transport === 'ssl' ? certificateSteps([labNode], false) : []),
     commandsStep(
       `join:${node}`,
       `Join ${node}`,
       [
-        formChain(request, place, allServers, view, hasRunBefore),
+        formChain(request, labNode, allServers, view, hasRunBefore),
         ...toUpdate.map((other) => updateAddresses(other, allServers, transport)),
       ],
       {
@@ -64,7 +64,7 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
         undo: [
           on(node, 'sv', 'down', ...services.clients, ...(needsItsVote ? [] : services.servers)),
           ...(isServer ? databases : []).flatMap((database) =>
-            kick(peer, database, [raftAddress(database, place, transport)]),
+            kick(peer, database, [raftAddress(database, labNode, transport)]),
           ),
           ...toUpdate.map((other) => setRemotes(other, existingServers, transport)),
           ...forget(peer, node, demo),
@@ -76,14 +76,14 @@ export function addSteps(lab: OvnLab & { readonly node: string }): readonly Step
           commandsStep(
             `demo:${node}`,
             `Connect the workload port of ${node}`,
-            [[on(peer, 'ovn-nbctl', '--timeout=20', ...logicalPorts([place]))]],
+            [[on(peer, 'ovn-nbctl', '--timeout=20', ...logicalPorts([labNode]))]],
             { timeout: 30_000, busy: hasNoLeader },
           ),
         ]
       : []),
     chassisOptionsStep(lab, node),
-    healthStep(request, [place]),
-    joinedPacketStep(place, placeOf(peer, subnets)),
+    healthStep(request, [labNode]),
+    joinedPacketStep(labNode, placeOf(peer, subnets)),
   ];
 }
 
@@ -104,10 +104,10 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
       fix: 'Remove another node.',
     });
   }
-  const places = listRunningNodes(lab, subnets);
-  const others = places.filter((other) => other.node !== node);
+  const labNodes = listRunningNodes(lab, subnets);
+  const others = labNodes.filter((other) => other.node !== node);
   const remainingServers = listServerNodes(lab, subnets).filter((other) => other.node !== node);
-  const graceful = !force && places.some((other) => other.node === node);
+  const graceful = !force && labNodes.some((other) => other.node === node);
   const peer = others.find((other) => other.node === findLeader(view, 'nb'))?.node ?? requireFirst(others).node;
   const removeStep: Step = {
     kind: 'remove-nodes',
@@ -118,7 +118,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   };
   if (!hasServers(request, node)) {
     // ovn-controller is stopped first, because it would create the chassis again.
-    const stop = places.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
+    const stop = labNodes.some((other) => other.node === node) ? [on(node, 'sv', 'stop', 'ovn-controller')] : [];
     return [
       commandsStep(`forget:${node}`, `Delete the chassis of ${node}`, [[...stop, ...forget(peer, node, demo)]], {
         busy: hasNoLeader,
@@ -129,7 +129,7 @@ export function removeSteps(lab: OvnLab & Leaving): readonly Step[] {
   }
   return [
     graceful ? leaveStep(peer, node, view) : kickStep(peer, node, view),
-    ...(force && places.some((other) => other.node === node) ? [endChassisStep(node)] : []),
+    ...(force && labNodes.some((other) => other.node === node) ? [endChassisStep(node)] : []),
     commandsStep(
       `forget:${node}`,
       `Remove ${node} from the settings of the others`,
@@ -206,12 +206,16 @@ function kick(peer: string, database: OvnDatabase, servers: readonly string[]): 
  * Builds the commands that set the addresses of all servers on a node, and restart its ovn-northd, which only reads
  * them when it starts.
  */
-function updateAddresses(place: OvnPlace, servers: readonly OvnPlace[], transport: Transport): readonly NodeCommand[] {
-  return [setRemotes(place, servers, transport), on(place.node, 'sv', 'term', 'ovn-northd')];
+function updateAddresses(
+  labNode: OvnPlace,
+  servers: readonly OvnPlace[],
+  transport: Transport,
+): readonly NodeCommand[] {
+  return [setRemotes(labNode, servers, transport), on(labNode.node, 'sv', 'term', 'ovn-northd')];
 }
 
-export function setRemotes(place: OvnPlace, servers: readonly OvnPlace[], transport: Transport): NodeCommand {
-  return on(place.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(servers, transport));
+export function setRemotes(labNode: OvnPlace, servers: readonly OvnPlace[], transport: Transport): NodeCommand {
+  return on(labNode.node, 'ovs-vsctl', 'set', 'open_vswitch', '.', ...remoteSettings(servers, transport));
 }
 
 /** Builds the commands that delete a node's chassis and, with `demo`, its workload port. They run on `peer`. */
@@ -254,8 +258,8 @@ function findLeader(view: LabView, id: string): string | null {
   return database === undefined ? null : quorumOf(database).leader;
 }
 
-function requireFirst(places: readonly OvnPlace[]): OvnPlace {
-  const [first] = places;
+function requireFirst(labNodes: readonly OvnPlace[]): OvnPlace {
+  const [first] = labNodes;
   if (first === undefined) throw new LabError('node/not-running', 'No other node is running.');
   return first;
 }

@@ -13,6 +13,6 @@ export function hasServers({ nodes }: LabRequest, node: string): boolean {
   return Number(node.replace('node-', '')) <= (nodes > nodeLimits.usual ? largeLabServers : nodeLimits.usual);
 }
 
-/** Returns the nodes among `places` that have database servers. */
-export const serversAmong = (request: LabRequest, places: readonly OvnPlace[]): readonly OvnPlace[] =>
-  places.filter(({ node }) => hasServers(request, node));
+/** Returns the nodes among `labNodes` that have database servers. */
+export const serversAmong = (request: LabRequest, labNodes: readonly OvnPlace[]): readonly OvnPlace[] =>
+  labNodes.filter(({ node }) => hasServers(request, node));

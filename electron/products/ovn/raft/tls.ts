@@ -53,16 +53,16 @@ export const renewCertificate = nodeAction({
  * @param withAuthority whether to create the certificate authority first
  */
 export function certificateSteps(
-  places: readonly { readonly node: string }[],
+  labNodes: readonly { readonly node: string }[],
   withAuthority: boolean,
 ): readonly Step[] {
-  const names = places.map(({ node }) => node).join(', ');
-  const suffix = places.length === 1 ? `:${places[0]?.node}` : '';
+  const names = labNodes.map(({ node }) => node).join(', ');
+  const suffix = labNodes.length === 1 ? `:${labNodes[0]?.node}` : '';
   return [
     commandsStep(`certificates${suffix}`, `Issue certificates for ${names}`, [
-      [...(withAuthority ? makeAuthority() : []), ...places.map(({ node }) => issue(node))],
+      [...(withAuthority ? makeAuthority() : []), ...labNodes.map(({ node }) => issue(node))],
     ]),
-    ...places
+    ...labNodes
       .filter(({ node }) => node !== authority)
       .map(({ node }): Step => ({
         kind: 'copy',

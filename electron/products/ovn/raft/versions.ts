@@ -99,6 +99,7 @@ const install = (node: string, parts: readonly Part[]): NodeCommand => {
   );
 };
 
+/** Plans the upgrade of one node: pin the older controllers, install the packages, restart, and convert the schemas. */
 function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   refuseRestart(actionRequest);
   const { node, view } = actionRequest;
@@ -169,6 +170,7 @@ function planUpgradeSteps(actionRequest: NodeActionRequest): readonly Step[] {
   ];
 }
 
+/** Describes what would break with these upgrade settings, or returns null if they are safe. */
 function describeUpgradeRisk(actionRequest: NodeActionRequest): string | null {
   const { servers, controllers, isCentral, converts, pins } = planUpgradeWork(actionRequest);
   if (converts && servers.length > 0)

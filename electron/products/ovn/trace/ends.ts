@@ -68,15 +68,16 @@ function listIngressPorts(network: LogicalNetwork, ports: Ports, from: string, t
   const uplinks = [...ports.values()].flatMap((one) =>
     one.kind === 'switch' && one.port.type === 'localnet' ? [one] : [],
   );
-  const isOn = ({ subnets }: LogicalSwitch, address: string) => subnets.some((one) => contains(one, address));
+  const isInSubnet = ({ subnets }: LogicalSwitch, address: string) => subnets.some((one) => contains(one, address));
   // An address in the subnet of a switch can only enter through that switch's own localnet port. A free address of an
   // inner switch is more often a typo than a host outside.
-  if (network.switches.some((one) => isOn(one, from))) return uplinks.filter(({ owner }) => isOn(owner, from));
+  if (network.switches.some((one) => isInSubnet(one, from)))
+    return uplinks.filter(({ owner }) => isInSubnet(owner, from));
   const serves = (logicalSwitch: LogicalSwitch) =>
     routersOn(ports, logicalSwitch).some(({ owner }) =>
       virtualAddresses(network, owner).some((one) => contains(one, to)),
     );
-  const onDestinationSubnet = uplinks.filter(({ owner }) => isOn(owner, to));
+  const onDestinationSubnet = uplinks.filter(({ owner }) => isInSubnet(owner, to));
   return onDestinationSubnet.length > 0
     ? onDestinationSubnet
     : uplinks.filter(({ owner }) => uplinks.length === 1 || serves(owner));

@@ -102,6 +102,7 @@ function aclFinding(
   return { id: acl.id, stage, text: `${aclTitle(acl)} ${effect ?? 'allows the packet'}`, drops: isDropping(acl) };
 }
 
+/** Finds the route, policy or NAT rule of a router behind a flow. */
 function routerFinding(
   router: LogicalRouter,
   { stage, priority, match, actions }: MatchedFlow,
@@ -145,6 +146,7 @@ function routerFinding(
   };
 }
 
+/** Finds the load balancer behind a flow. A virtual address with a port is preferred over one without. */
 function balancerFinding(
   network: LogicalNetwork,
   ids: readonly string[],

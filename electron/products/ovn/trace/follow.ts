@@ -46,6 +46,7 @@ export async function follow(
     backendResults.push({ ...(await judge(network, tunnels, probe, simulated, ovnTrace)), backend });
   }
   const working = backendResults.filter(({ verdict }) => verdict === 'works');
+  // Show the first backend that does not work, if there is one.
   const shown = backendResults.find(({ verdict }) => verdict !== 'works') ?? backendResults[0];
   const { backend, ...result } = shown ?? { ...(await judge(network, tunnels, probe, first, ovnTrace)), backend: '' };
   const coverageNote =
@@ -58,6 +59,7 @@ export async function follow(
   return { ...result, verdict: 'unknown', headline };
 }
 
+/** Turns the simulated forward path into hops, traces the reply if the packet arrives, and judges both. */
 async function judge(
   network: LogicalNetwork,
   tunnels: readonly TunnelView[] | null,
@@ -110,6 +112,7 @@ async function judge(
   };
 }
 
+/** Derives the verdict and headline of a trace from where the packet and its reply stop. */
 function judgeOutcome(
   { protocol }: Probe,
   hops: readonly Hop[],

@@ -53,6 +53,7 @@ export function hopsOf(
   }
   let end: OwnedPort | null = null;
   for (const [index, passage] of passages.entries()) {
+    // Each passage becomes one hop. Its text is overridden if the lab's state or a known gap of ovn-trace applies.
     const ingress = ports.get(passage.inPort);
     if (ingress === undefined) continue;
     const next = passages[index + 1];
@@ -166,6 +167,7 @@ function collapseLoop(drafts: readonly Draft[]): Draft[] {
   return [...drafts.slice(0, visits[1]), { ...last, text: `Loop ${where}, until the TTL runs out` }];
 }
 
+/** Builds the hop for one passage through a switch or router, from its flows alone. */
 function buildPassageHop(
   network: LogicalNetwork,
   ports: Ports,

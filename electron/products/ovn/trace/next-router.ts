@@ -15,12 +15,12 @@ import type { Passage } from './trace-output.ts';
 export function answeringRouter(network: LogicalNetwork, ports: Ports, passage: Passage, destination: string) {
   const { out, address } = routedTo(passage, destination);
   const link = [...ports.values()].find(({ port }) => port.peer === out);
-  const own = ports.get(out ?? '');
-  if (!asksForMac(passage) || link?.kind !== 'switch' || own?.kind !== 'router') return null;
+  const outPort = ports.get(out ?? '');
+  if (!asksForMac(passage) || link?.kind !== 'switch' || outPort?.kind !== 'router') return null;
   const next = routersOn(ports, link.owner)
-    .filter(({ owner, port }) => owner !== own.owner && owner.enabled && port.enabled)
+    .filter(({ owner, port }) => owner !== outPort.owner && owner.enabled && port.enabled)
     .find((one) => [...ipsOf(one), ...virtualAddresses(network, one.owner)].some((ip) => contains(ip, address)));
-  return next === undefined ? null : { own, link, next };
+  return next === undefined ? null : { own: outPort, link, next };
 }
 
 /**
@@ -49,18 +49,18 @@ export function toNextRouter(network: LogicalNetwork, packet: Packet, passages: 
     flows.some(({ actions }) => /^ct_([sd]nat|lb)\w*\(/m.test(actions)),
   );
   if (!last || !nextHop || isTranslated) return null;
-  const { own, link, next } = nextHop;
-  const rule = findSnatRule(own.owner, packet.source);
+  const { own: outPort, link, next } = nextHop;
+  const rule = findSnatRule(outPort.owner, packet.source);
   const nat = rule && {
     stage: 'lr_out_snat',
     priority: 0,
     match: `ip.src == ${rule.logicalIp} `,
     actions: `ct_snat(${rule.externalIp});`,
   };
-  const out = [own.port.name];
+  const out = [outPort.port.name];
   return {
     passage: { ...last, flows: [...last.flows.slice(0, -1), ...(nat ? [nat] : [])], egress: out, outputs: out },
-    packet: { ...packet, sourceMac: own.port.mac, source: rule?.externalIp ?? packet.source },
+    packet: { ...packet, sourceMac: outPort.port.mac, source: rule?.externalIp ?? packet.source },
     inPort: link.port.name,
     mac: next.port.mac,
     note: "ovn-trace stops where a router asks for the MAC address of another. Quorate applies the first one's source NAT, and goes on",

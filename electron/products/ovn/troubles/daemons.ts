@@ -55,6 +55,7 @@ function northdTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
   ];
 }
 
+/** The troubles that break the chassis of one follower: stopped daemons and wrong settings. */
 function chassisTroubles(runFolder: string, stops: Stops): readonly Trouble[] {
   const set = (text: string) => `ovs-vsctl set open . external_ids:${text}`;
   const chassisTrouble = (name: string, title: string, line: string, text: string, more: Says = {}): Trouble => ({

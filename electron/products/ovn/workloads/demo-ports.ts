@@ -21,13 +21,13 @@ export const installed = 'external-ids:ovn-installed=true';
  * Returns the arguments of `ovs-vsctl` that add the internal port `vmK` of node-K. The node sets its address at each
  * start.
  */
-export function workloadPort(place: Numbered): readonly string[] {
-  const port = `vm${place.number}`;
+export function workloadPort(labNode: Numbered): readonly string[] {
+  const port = `vm${labNode.number}`;
   return [
     ...splitArgs(`-- --may-exist add-port br-int ${port} -- set interface ${port} type=internal`),
-    `mac="${workloadMac(place)}"`,
+    `mac="${workloadMac(labNode)}"`,
     `external-ids:iface-id=${port}`,
-    `external-ids:quorate-address=10.0.0.${place.number}/24`,
+    `external-ids:quorate-address=10.0.0.${labNode.number}/24`,
   ];
 }
 
@@ -35,16 +35,16 @@ export function workloadPort(place: Numbered): readonly string[] {
  * Returns the arguments of `ovn-nbctl` that create the logical switch ls0 with the ports of these nodes, if they do not
  * exist.
  */
-export function logicalPorts(places: readonly Numbered[]): readonly string[] {
+export function logicalPorts(labNodes: readonly Numbered[]): readonly string[] {
   return [
     ...splitArgs('--may-exist ls-add ls0'),
-    ...places.flatMap((place) => [
-      ...splitArgs(`-- --may-exist lsp-add ls0 vm${place.number} -- lsp-set-addresses vm${place.number}`),
-      `${workloadMac(place)} 10.0.0.${place.number}`,
+    ...labNodes.flatMap((labNode) => [
+      ...splitArgs(`-- --may-exist lsp-add ls0 vm${labNode.number} -- lsp-set-addresses vm${labNode.number}`),
+      `${workloadMac(labNode)} 10.0.0.${labNode.number}`,
     ]),
   ];
 }
 
-const workloadMac = (place: Numbered) => `02:00:00:00:00:${String(place.number).padStart(2, '0')}`;
+const workloadMac = (labNode: Numbered) => `02:00:00:00:00:${String(labNode.number).padStart(2, '0')}`;
 
 const splitArgs = (line: string) => line.split(' ');

@@ -38,9 +38,13 @@ const toCommandArgs = (line: string) => ['--', ...line.split(' ')];
  * Plans the creation of the example network, or of what is missing of it. Returns no steps for a lab without that
  * setting.
  */
-export function exampleSteps({ request, view }: OvnLab, prefix: Prefix, places: readonly OvnPlace[]): readonly Step[] {
+export function exampleSteps(
+  { request, view }: OvnLab,
+  prefix: Prefix,
+  labNodes: readonly OvnPlace[],
+): readonly Step[] {
   if (request.settings['example'] !== true) return [];
-  const nodeAt = (index: number) => places[index % places.length]?.node ?? '';
+  const nodeAt = (index: number) => labNodes[index % labNodes.length]?.node ?? '';
   const placedWorkloads = workloads.map(([name, onSwitch, host, index]) => {
     const address = `${subnets[onSwitch]}.${host}`;
     const workload: Workload = {

@@ -138,17 +138,17 @@ export function moveNorthd(view: LabView, nb: Server, sb: Server): { stop: North
 }
 
 /**
- * Predicts the active node of each database after those in `changed` have become active on `place`. Returns null if a
+ * Predicts the active node of each database after those in `changed` have become active on `labNode`. Returns null if a
  * database would have no active node, or more than one.
  */
 export function activeAfter(
   request: Pick<ActionRequest, 'subnets'>,
   view: LabView,
   changed: readonly OvnDatabase[],
-  place: Server,
+  labNode: Server,
 ): { readonly nb: Server; readonly sb: Server } | null {
   const findActiveNode = (database: OvnDatabase) => {
-    if (changed.includes(database)) return place;
+    if (changed.includes(database)) return labNode;
     const [node, other] = activeNodes(view, database);
     return node === undefined || other !== undefined ? null : placeFor(request, node);
   };

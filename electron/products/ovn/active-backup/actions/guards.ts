@@ -29,9 +29,9 @@ export function chosen({ settings }: Pick<ActionRequest, 'settings'>): readonly 
 
 /** Returns the addresses of one node. */
 export function placeFor(request: Pick<ActionRequest, 'subnets'>, node: string): Server {
-  const [place] = places([node], request.subnets);
-  if (place === undefined) throw new LabError('internal', 'The node has no address.');
-  return place;
+  const [labNode] = places([node], request.subnets);
+  if (labNode === undefined) throw new LabError('internal', 'The node has no address.');
+  return labNode;
 }
 
 /**

@@ -68,7 +68,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
       fix: 'If a backup does not follow it, change its source. If northd does not run, start it.',
     });
   }
-  const place = placeFor(request, node);
+  const labNode = placeFor(request, node);
   const withOthers = request.settings['others'] === true;
   if (withOthers) for (const one of promotedDatabases) refuseAlone(view.name, databaseIn(view, one), node);
   const partitionedNodes = beyondCut(view, node);
@@ -91,7 +91,7 @@ function plan(request: NodeActionRequest): readonly Step[] {
       field: 'node',
       fix: `Reconnect ${node} first.`,
     });
-  const active = activeAfter(request, view, promotedDatabases, place);
+  const active = activeAfter(request, view, promotedDatabases, labNode);
   const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
   const currentSources = sourcesNow(request, view, node);
   const promotedSources = { ...currentSources, ...Object.fromEntries(promotedDatabases.map(({ id }) => [id, null])) };
@@ -124,10 +124,13 @@ function plan(request: NodeActionRequest): readonly Step[] {
         const sources = sourcesNow(request, view, other);
         // A stopped server was not compared, so it keeps its saved role, and with it its rows.
         const serversOfNode = replaced.filter((one) => one.node === other);
-        const after = { ...sources, ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, place])) };
+        const after = {
+          ...sources,
+          ...Object.fromEntries(serversOfNode.map(({ database }) => [database.id, labNode])),
+        };
         const keepsNorthd = active !== null && active.nb.node === other;
         return [
-          ...replaced.flatMap((one) => (one.node === other ? follow(view, other, one.database, place) : [])),
+          ...replaced.flatMap((one) => (one.node === other ? follow(view, other, one.database, labNode) : [])),
           saveRoles(other, after, keepsNorthd ? active : null),
         ];
       }),

@@ -119,9 +119,9 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
       fix: `Keep the rows of ${names}.`,
     });
   }
-  const place = placeFor(request, node);
+  const labNode = placeFor(request, node);
   const others = [...new Set(split.flatMap((database) => activeNodes(view, database)))].filter((name) => name !== node);
-  const active = activeAfter(request, view, split, place);
+  const active = activeAfter(request, view, split, labNode);
   const northd = active === null ? null : moveNorthd(view, active.nb, active.sb);
   const survivorSources = {
     ...sourcesNow(request, view, node),
@@ -144,10 +144,10 @@ function planSplitRepair(request: NodeActionRequest): readonly Step[] {
           const affectedDatabases = split.filter((database) => activeNodes(view, database).includes(other));
           const sources = {
             ...sourcesNow(request, view, other),
-            ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, place])),
+            ...Object.fromEntries(affectedDatabases.map(({ id }) => [id, labNode])),
           };
           return [
-            ...affectedDatabases.flatMap((database) => follow(view, other, database, place)),
+            ...affectedDatabases.flatMap((database) => follow(view, other, database, labNode)),
             saveRoles(other, sources, null),
           ];
         }),

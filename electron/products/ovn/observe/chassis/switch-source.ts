@@ -14,7 +14,7 @@ export interface SwitchOptions extends SourceOptions {
 }
 
 /** The inactivity probe of the connection. It is slower than for a Raft database, because no quorum depends on it. */
-const inactivityProbeMs = { idle: 3000, limit: 3000 };
+const inactivityProbe = { idleMs: 3000, timeoutMs: 3000 };
 const monitorTimeoutMs = 10_000;
 
 /**
@@ -34,7 +34,7 @@ export class SwitchSource {
       socket,
       name: `Open_vSwitch on ${node}`,
       now,
-      probe: inactivityProbeMs,
+      probe: inactivityProbe,
       onSession: (session) => void this.#monitor(session),
       onChange,
     });

@@ -59,6 +59,7 @@ export function chassisWarnings(inputs: ChassisPicture, isDue: IsDue): readonly 
   return [...warnings, ...tunnelWarnings(inputs, brokenTunnels)];
 }
 
+/** Returns the most fundamental problem of a chassis, or null if it works. */
 function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisProblem | null {
   const { fault, registered, lag, settings } = chassis;
   if (fault !== null) return fault;
@@ -72,6 +73,7 @@ function findProblem(context: ChassisContext, chassis: ChassisFacts): ChassisPro
   return lag === null ? null : { is: 'behind', has: lag };
 }
 
+/** Selects how long a problem must persist before it is reported (see `FaultDelays`). */
 function getDebounceKind({ is }: ChassisProblem): Parameters<IsDue>[1] {
   if (is === 'paused' || is === 'frozen' || is === 'other-version' || is === 'older' || is === 'other-bridge')
     return 'certain';

@@ -150,13 +150,13 @@ export class DaemonLink {
       this.hasRun ||= pid !== undefined;
       return 'stopped';
     }
-    const wanted = await wantedState(this.sockets, service, this.#timeoutMs);
+    const runitState = await wantedState(this.sockets, service, this.#timeoutMs);
     // A service that is down without the file `down` was stopped after it had run. This only holds on the first check:
     // later, a missing file can also mean that the first start has just begun.
-    if (wanted === 'd' && !this.#hasSeenService)
+    if (runitState === 'd' && !this.#hasSeenService)
       this.hasRun ||= (await readFile(this.sockets, `file:/etc/service/${service}/down`, this.#timeoutMs)) === null;
     this.#hasSeenService = true;
-    return wanted === 'u' ? 'failing' : 'stopped';
+    return runitState === 'u' ? 'failing' : 'stopped';
   }
 
   /** Reads a file in the node. Returns an empty string if it does not exist. @throws LabError 'source/silent' */

@@ -10,15 +10,15 @@ import { readSwitches } from './switches.ts';
 /**
  * Converts the monitored tables of the Northbound into the logical network that Quorate shows: switches, routers, port
  * groups, address sets, ACLs and load balancers.
- * @param places says on which chassis each port is bound
+ * @param southboundIndex says on which chassis each port is bound
  */
 export function readNetwork(
   tables: Tables,
-  places: NetworkPlaces,
+  southboundIndex: NetworkPlaces,
   sources: { readonly northbound: NetworkSource; readonly southbound: NetworkSource },
 ): LogicalNetwork {
   const rows = (table: string) => [...tables.table(table)].map(([id, row]) => ({ id, name: text(row['name']), row }));
-  const routers = readRouters(tables, places);
+  const routers = readRouters(tables, southboundIndex);
   const acls = byPriority(
     rows('ACL').map(({ id, name, row }) => ({
       id,
@@ -34,7 +34,12 @@ export function readNetwork(
     })),
   );
   return {
-    switches: readSwitches(tables, { places, southboundAnswers: sources.southbound.answers, routers, acls }),
+    switches: readSwitches(tables, {
+      places: southboundIndex,
+      southboundAnswers: sources.southbound.answers,
+      routers,
+      acls,
+    }),
     routers,
     portGroups: byName(
       rows('Port_Group').map(({ id, name, row }) => ({

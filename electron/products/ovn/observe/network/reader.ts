@@ -46,11 +46,11 @@ export class NetworkReader {
       JSON.stringify([sources, nodes.map((node) => [node, facts.runs(node), facts.bfdOf(node)])]),
     ];
     if (this.#last === null || inputs.some((input, index) => input !== this.#inputs[index])) {
-      const places = new NetworkPlaces(sb.watch.tables, facts);
+      const southboundIndex = new NetworkPlaces(sb.watch.tables, facts);
       this.#inputs = inputs;
-      const network = readNetwork(nb.watch.tables, places, sources);
+      const network = readNetwork(nb.watch.tables, southboundIndex, sources);
       this.#last = {
-        outline: { ...logicalOutline(nb.watch.tables, places), ...summariseGateways(network) },
+        outline: { ...logicalOutline(nb.watch.tables, southboundIndex), ...summariseGateways(network) },
         network,
         backlog:
           sources.northbound.answers && sources.southbound.answers ? backlogOf(nb.watch.tables, sb.watch.tables) : null,

@@ -7,11 +7,13 @@ import type { NetworkPlaces } from './places.ts';
 import { byName, byPriority, loadBalancersOf, referred } from './rows.ts';
 
 /** Converts the Northbound's logical routers, with their ports, routes, policies and NAT rules, sorted by name. */
-export function readRouters(northbound: Tables, places: NetworkPlaces): readonly LogicalRouter[] {
+export function readRouters(northbound: Tables, southboundIndex: NetworkPlaces): readonly LogicalRouter[] {
   return byName(
     [...northbound.table('Logical_Router')].map(([id, row]): LogicalRouter => {
       const rows = (table: string, column: string) => referred(northbound, table, row[column]);
-      const ports = byName(rows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, places)));
+      const ports = byName(
+        rows('Logical_Router_Port', 'ports').map((port) => readPort(port, northbound, southboundIndex)),
+      );
       const chassis = stringMap(row['options']).get('chassis');
       const routes = rows('Logical_Router_Static_Route', 'static_routes').map(readRoute);
       const policies = rows('Logical_Router_Policy', 'policies').map(([uuid, policy]) => ({
@@ -33,7 +35,7 @@ export function readRouters(northbound: Tables, places: NetworkPlaces): readonly
         name: text(row['name']),
         ...aliasOf('Logical_Router', row),
         enabled: flag(row['enabled']) !== false,
-        pinnedTo: chassis === undefined ? null : places.named(chassis),
+        pinnedTo: chassis === undefined ? null : southboundIndex.named(chassis),
         ports,
         routes: [...ports.flatMap(connectedRoutes), ...routes.toSorted((a, b) => compareNames(a.prefix, b.prefix))],
         policies: byPriority(policies),
@@ -44,7 +46,7 @@ export function readRouters(northbound: Tables, places: NetworkPlaces): readonly
   );
 }
 
-function readPort([id, row]: readonly [string, Row], northbound: Tables, places: NetworkPlaces): RouterPort {
+function readPort([id, row]: readonly [string, Row], northbound: Tables, southboundIndex: NetworkPlaces): RouterPort {
   const name = text(row['name']);
   // If a port has an HA chassis group, ovn-northd ignores its `gateway_chassis`.
   const [group] = referred(northbound, 'HA_Chassis_Group', row['ha_chassis_group']);
@@ -60,9 +62,9 @@ function readPort([id, row]: readonly [string, Row], northbound: Tables, places:
     networks: strings(row['networks']),
     peer: text(row['peer']) || null,
     gateways: chassis
-      .map(([, one]) => places.gateway(text(one['chassis_name']), integer(one['priority'])))
+      .map(([, one]) => southboundIndex.gateway(text(one['chassis_name']), integer(one['priority'])))
       .toSorted((a, b) => b.priority - a.priority || compareNames(a.chassis, b.chassis)),
-    activeOn: places.binding(`cr-${name}`)?.place ?? null,
+    activeOn: southboundIndex.binding(`cr-${name}`)?.place ?? null,
   };
 }
 

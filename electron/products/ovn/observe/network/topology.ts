@@ -9,18 +9,18 @@ import { referred } from './rows.ts';
  * Builds the summary of the logical network that is part of a lab's view: switches, routers, ports and chassis, each
  * sorted by name.
  */
-export function logicalOutline(northbound: Tables, places: NetworkPlaces): Omit<LogicalView, 'nb' | 'sb'> {
+export function logicalOutline(northbound: Tables, southboundIndex: NetworkPlaces): Omit<LogicalView, 'nb' | 'sb'> {
   const switches = [...northbound.table('Logical_Switch').values()];
   const routers = [...northbound.table('Logical_Router').values()];
   const ports = [
-    ...switches.flatMap((parent) => listPorts(parent, northbound, 'Logical_Switch_Port', places)),
-    ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', places)),
+    ...switches.flatMap((parent) => listPorts(parent, northbound, 'Logical_Switch_Port', southboundIndex)),
+    ...routers.flatMap((parent) => listPorts(parent, northbound, 'Logical_Router_Port', southboundIndex)),
   ];
   return {
     switches: byName(switches.map((row) => ({ ...summariseParent(row), ...aliasOf('Logical_Switch', row) }))),
     routers: byName(routers.map((row) => ({ ...summariseParent(row), ...aliasOf('Logical_Router', row) }))),
     ports: byName(ports),
-    chassis: byName(places.chassis),
+    chassis: byName(southboundIndex.chassis),
   };
 }
 
@@ -32,11 +32,11 @@ function listPorts(
   parent: Row,
   northbound: Tables,
   table: 'Logical_Switch_Port' | 'Logical_Router_Port',
-  places: NetworkPlaces,
+  southboundIndex: NetworkPlaces,
 ): readonly LogicalPortView[] {
   return referred(northbound, table, parent['ports']).map(([, row]) => {
     const name = text(row['name']);
-    const { place = null, up: isBoundUp = null } = places.binding(name) ?? {};
+    const { place = null, up: isBoundUp = null } = southboundIndex.binding(name) ?? {};
     const isSwitchPort = table === 'Logical_Switch_Port';
     const node = place?.node ?? null;
     // Both databases still report a port as `up` after its node has died, so the node's state takes precedence.

@@ -70,6 +70,7 @@ export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgemen
   );
   const working: NorthdFacts[] = [];
   const faulty: FaultyNorthd[] = [];
+  // Undecided: an expected northd has not been polled yet, or has a fault that is still being debounced.
   let isUndecided = false;
   let isSettled = canConnect;
   for (const one of instances) {
@@ -115,6 +116,9 @@ export function judgeNorthd(inputs: NorthdPicture, isDue: IsDue): NorthdJudgemen
   };
 }
 
+/**
+ * Returns why one northd does not work, or null. Its connections are only judged while clients can use both databases.
+ */
 function findFault(
   { reaches }: NorthdFacts,
   state: NorthdStatus | Silence,
@@ -138,6 +142,7 @@ function findFault(
 const getDebounceKey = (fault: NorthdFault) =>
   fault.is === 'stuck' ? fault.backlog.key : fault.is === 'failing' ? 'stopped' : fault.is;
 
+/** Selects how long a fault must persist before it is reported (see `FaultDelays`). */
 function getDebounceKind({ is }: NorthdFault, hasRun: boolean): Parameters<IsDue>[1] {
   if (is === 'paused' || is === 'frozen') return 'certain';
   if (is === 'stopped') return hasRun ? 'ended' : 'absent';

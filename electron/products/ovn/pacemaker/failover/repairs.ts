@@ -20,7 +20,10 @@ export interface Repair {
   readonly local?: true;
 }
 
-const buildNodeCause = (node: string, says: string) => ({ cause: `${node} ${says}`, about: { node, says } });
+const buildNodeCause = (node: string, says: string): Omit<Repair, 'name' | 'command'> => ({
+  cause: `${node} ${says}`,
+  about: { node, says },
+});
 
 export interface CibRepair extends Repair {
   /** Changes the CIB document in which the difference was found, as the command would. */

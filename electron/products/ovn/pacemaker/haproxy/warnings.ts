@@ -25,6 +25,7 @@ export function balancerWarnings(facts: WarningFacts, lasts: Lasts): readonly Wa
   return condition === null ? listBackendWarnings(facts, lasts) : [unavailableWarning(facts.balancer, condition)];
 }
 
+/** Warns about each backend that has no server, several, or another one than Pacemaker has promoted. */
 function listBackendWarnings({ balancer, backends, promoted }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const { node, answers, stats } = balancer;
   if (!answers) return [];

@@ -104,6 +104,7 @@ function unresponsiveWarnings({ reports }: WarningFacts, lasts: Lasts): readonly
   return [{ code: 'cluster/silent', message, fix: `On ${node}: crm_mon -1`, node }];
 }
 
+/** Warns about running nodes that Pacemaker does not list as members. */
 function nonMemberWarnings({ running, reports }: WarningFacts, lasts: Lasts): readonly Warning[] {
   const members = bestReport(reports)?.opinion?.pacemaker?.nodes.map(({ name }) => name);
   if (members === undefined) return [];
