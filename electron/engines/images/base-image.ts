@@ -5,24 +5,26 @@ import { hasProgram, thisHost } from '../../lib/host.ts';
 import { debootstrap } from './debootstrap.ts';
 import { mmdebstrap } from './mmdebstrap.ts';
 
+/** Which Debian base image is needed in which engine, and how it may be obtained. */
 export interface BaseImageOptions {
   readonly engine: Engine;
-  /** Whether Debian may be bootstrapped on this machine: only on Linux. */
+  /** Whether Debian may be bootstrapped on this machine, which is only possible on Linux. */
   readonly canBootstrap: boolean;
-  /** By default, whether this process is. */
+  /** Whether the user is root. Defaults to whether this process runs as root. */
   readonly isRoot?: boolean | undefined;
   readonly suite: Suite;
 }
 
-/** The tag of a base image of this suite that the engine has, or null. */
+/** Returns the tag of a base image of this Debian suite if the engine has one, or else null. */
 export async function findBaseImage(engine: Engine, suite: Suite): Promise<string | null> {
   for (const tag of [`quorate/base:${suite}`, `debian:${suite}-slim`]) if (await engine.images.has(tag)) return tag;
   return null;
 }
 
 /**
- * Returns the tag of a base image: an existing one, else a pulled one, else a bootstrapped one. Another suite is never
- * a substitute, because the suite decides which version of a product a lab runs.
+ * Makes sure that the engine has a Debian base image, and returns its tag. Uses an existing image, else pulls one, else
+ * bootstraps one. Another suite is never substituted, because the suite determines which version of a product a lab
+ * runs.
  * @throws LabError 'image/unavailable' with what was tried
  */
 export async function ensureBaseImage(
@@ -31,12 +33,12 @@ export async function ensureBaseImage(
   signal: AbortSignal,
 ): Promise<string> {
   const { engine, suite, canBootstrap, isRoot = process.getuid?.() === 0 } = options;
-  const present = await findBaseImage(engine, suite);
-  if (present !== null) return present;
+  const existingTag = await findBaseImage(engine, suite);
+  if (existingTag !== null) return existingTag;
   const tried: string[] = [];
   let fix = `Save the image on a machine that has it, then load it here: \`${engine.traits.cli} load < quorate-base.tar\``;
   const [program, bootstrap] = (canBootstrap ? await findBootstrap(isRoot) : null) ?? [];
-  if (bootstrap === undefined && canBootstrap) fix = installFix(isRoot);
+  if (bootstrap === undefined && canBootstrap) fix = describeInstallFix(isRoot);
   const attempt = async (what: string, work: () => Promise<void>): Promise<boolean> => {
     onLine(what);
     try {
@@ -51,8 +53,8 @@ export async function ensureBaseImage(
       return false;
     }
   };
-  const pulled = `debian:${suite}-slim`;
-  if (await attempt(`Pull ${pulled}`, () => engine.images.pull(pulled, onLine, signal))) return pulled;
+  const registryTag = `debian:${suite}-slim`;
+  if (await attempt(`Pull ${registryTag}`, () => engine.images.pull(registryTag, onLine, signal))) return registryTag;
   if (bootstrap !== undefined) {
     const tag = `quorate/base:${suite}`;
     const build = () => bootstrap(suite, (tar) => engine.images.import({ tag, tar }, signal), onLine, signal);
@@ -64,13 +66,16 @@ export async function ensureBaseImage(
   });
 }
 
-/** The installed program that can build the image for this user. mmdebstrap is faster, and needs no root. */
+/**
+ * Finds an installed bootstrap program that this user can run. mmdebstrap is preferred, since it is faster and does not
+ * need root.
+ */
 async function findBootstrap(isRoot: boolean) {
   if (await hasProgram(thisHost(), 'mmdebstrap')) return ['mmdebstrap', mmdebstrap] as const;
   return isRoot && (await hasProgram(thisHost(), 'debootstrap')) ? (['debootstrap', debootstrap] as const) : null;
 }
 
-function installFix(isRoot: boolean): string {
+function describeInstallFix(isRoot: boolean): string {
   const install = 'apt-get install mmdebstrap debian-archive-keyring';
   return `Install the program that can build it, then try again: \`${isRoot ? install : `sudo ${install} uidmap`}\``;
 }

@@ -3,10 +3,16 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { LabError } from '../../../shared/errors.ts';
 
-/** Folder for the trees. Not /tmp, which is often a tmpfs with `nodev`, where no devices can be created. */
+/**
+ * The folder in which debootstrap and mmdebstrap build the Debian root file system. It is not /tmp, which is often a
+ * tmpfs mounted `nodev`, where no device files can be created.
+ */
 export const parentFolder = process.env['TMPDIR'] ?? '/var/tmp';
 
-/** Configuration as in Debian's own slim images: no documentation, and apt starts no daemons. */
+/**
+ * Configuration files for the base image, as in Debian's own slim images: no documentation is installed, and apt starts
+ * no daemons.
+ */
 export const slimFiles: Readonly<Record<string, { readonly text: string; readonly mode: number }>> = {
   'usr/sbin/policy-rc.d': { text: '#!/bin/sh\nexit 101\n', mode: 0o755 },
   'etc/dpkg/dpkg.cfg.d/quorate': {
@@ -29,24 +35,27 @@ export const slimFiles: Readonly<Record<string, { readonly text: string; readonl
 
 interface WaitOptions {
   readonly name: string;
-  /** Its streams that have text. */
+  /** The child's streams that carry log text. */
   readonly output: readonly Readable[];
   readonly onLine?: (line: string) => void;
   readonly signal: AbortSignal;
-  /** Ends it when the signal fires. By default with SIGTERM. */
+  /** Stops the child when the signal aborts. The default sends SIGTERM. */
   readonly stop?: () => void;
 }
 
-/** Waits for a program to end and passes on its lines. @throws LabError 'image/unavailable' if it fails, 'cancelled' */
+/**
+ * Waits for a bootstrap program to exit, and passes its output lines to `onLine`.
+ * @throws LabError 'image/unavailable' with the last lines if it fails, 'cancelled'
+ */
 export async function waitFor(child: ChildProcess, options: WaitOptions): Promise<void> {
   const { name, output, onLine, signal, stop = () => child.kill('SIGTERM') } = options;
-  const last: string[] = [];
-  const keep = (line: string) => {
-    last.push(line);
-    if (last.length > 20) last.shift();
+  const lastLines: string[] = [];
+  const recordLine = (line: string) => {
+    lastLines.push(line);
+    if (lastLines.length > 20) lastLines.shift();
     onLine?.(line);
   };
-  for (const input of output) createInterface({ input }).on('line', keep);
+  for (const input of output) createInterface({ input }).on('line', recordLine);
   signal.addEventListener('abort', stop, { once: true });
   if (signal.aborted) stop();
   try {
@@ -55,8 +64,10 @@ export async function waitFor(child: ChildProcess, options: WaitOptions): Promis
       child.once('close', (code, killedBy) => {
         if (code === 0) resolve();
         else {
-          const how = killedBy ?? `exit code ${code}`;
-          reject(new LabError('image/unavailable', `${name} failed with ${how}.`, { detail: last.join('\n') }));
+          const exitReason = killedBy ?? `exit code ${code}`;
+          reject(
+            new LabError('image/unavailable', `${name} failed with ${exitReason}.`, { detail: lastLines.join('\n') }),
+          );
         }
       });
     });

@@ -1,6 +1,9 @@
 import { LabError } from '../../../shared/errors.ts';
 
-/** What the output of apt and of the engine says, and the remedy. The first match counts. */
+/**
+ * Patterns in the output of a failed build (from apt or the engine), each with the fix to suggest. The first match
+ * wins.
+ */
 const fixes: readonly (readonly [RegExp, string])[] = [
   [
     /No space left on device|don't have enough free space/i,
@@ -16,7 +19,7 @@ const fixes: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** Adds a remedy to the error of a failed build. Returns any other error as it is. */
+/** Adds a suggested fix to the error of a failed image build. Returns any other error unchanged. */
 export function withBuildFix(error: unknown): unknown {
   if (!(error instanceof LabError) || error.code !== 'image/build-failed' || error.fix !== undefined) return error;
   const { code, message, detail = '' } = error;

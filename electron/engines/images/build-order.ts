@@ -1,43 +1,47 @@
 import { EventEmitter, once } from 'node:events';
 
 /**
- * Gives the whole machine to the images that a user waits for. An interrupted build loses only its current step, since
- * engines keep the layers of the earlier ones.
+ * Gives image builds that a user waits for priority over background builds, which are interrupted to free the machine.
+ * An interrupted build loses only its current step, since engines cache the layers of earlier steps.
  */
 export class BuildOrder {
-  private readonly awaited = new Set<readonly string[]>();
-  private readonly running = new Set<{ readonly name: string; readonly abort: AbortController }>();
+  private readonly foregroundImages = new Set<readonly string[]>();
+  private readonly backgroundJobs = new Set<{ readonly name: string; readonly abort: AbortController }>();
   private readonly events = new EventEmitter().setMaxListeners(0);
 
-  /** Runs work that a user waits for. @param names the images that it needs, whose background builds go on */
+  /**
+   * Runs work that a user waits for, and interrupts unrelated background builds.
+   * @param names the images that the work needs, whose background builds continue
+   */
   async first<T>(names: readonly string[], work: () => Promise<T>): Promise<T> {
-    const own = [...names];
-    this.awaited.add(own);
-    for (const { name, abort } of this.running) if (![...this.awaited].flat().includes(name)) abort.abort();
+    const entry = [...names];
+    this.foregroundImages.add(entry);
+    for (const { name, abort } of this.backgroundJobs)
+      if (![...this.foregroundImages].flat().includes(name)) abort.abort();
     try {
       return await work();
     } finally {
-      this.awaited.delete(own);
+      this.foregroundImages.delete(entry);
       this.events.emit('ended');
     }
   }
 
   /**
-   * Runs a background build when no user waits. If one begins to wait for other images, it is aborted, and started
-   * again afterwards.
+   * Runs a background build once no foreground work is pending. If a user starts waiting for other images, the build is
+   * aborted and restarted afterwards.
    */
   async later(name: string, build: (signal: AbortSignal) => Promise<unknown>, signal: AbortSignal): Promise<void> {
     for (;;) {
-      while (this.awaited.size > 0) await once(this.events, 'ended', { signal });
+      while (this.foregroundImages.size > 0) await once(this.events, 'ended', { signal });
       const job = { name, abort: new AbortController() };
-      this.running.add(job);
+      this.backgroundJobs.add(job);
       try {
         await build(AbortSignal.any([signal, job.abort.signal]));
         return;
       } catch (error) {
         if (signal.aborted || !job.abort.signal.aborted) throw error;
       } finally {
-        this.running.delete(job);
+        this.backgroundJobs.delete(job);
       }
     }
   }

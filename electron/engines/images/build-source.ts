@@ -2,25 +2,25 @@ import { join } from 'node:path';
 import { LabError } from '../../../shared/errors.ts';
 import { hashContext, packContext, readContext } from '../../lib/build-context.ts';
 
-/** What an image is built from. */
+/** The files and the parent image from which a node image is built. */
 export interface BuildSource {
   /** The name of its parent image. */
   readonly parent: string;
-  /** Changes with its files and its parent. */
+  /** Returns the image's tag, which contains a hash of its files and its parent's tag. */
   tag(parentTag: string): string;
-  /** The build context as a tar. @throws LabError if it cannot or must not be built */
+  /** Packs the build context as a tar. @throws LabError if the image cannot or must not be built */
   pack(parentTag: string): Promise<Buffer>;
 }
 
-/** Images that have no folder in `resources/images`. */
+/** Provides the images that have no folder in `resources/images`, such as those of recipe folders. */
 export interface OtherImages {
-  /** Undefined if it is not one of these. */
+  /** Returns the source of an image, or undefined if it is not one of these. */
   find(name: string): BuildSource | undefined;
-  /** The names of those that are not old. */
+  /** Lists the names of the images that are still current, and so must not be cleaned up. */
   wanted(): readonly string[];
 }
 
-/** @throws LabError 'input/unknown' */
+/** Reads the build source of an image from its folder in `resources`. @throws LabError 'input/unknown' */
 export async function readImageFolder(resources: string, name: string): Promise<BuildSource> {
   if (!/^[a-z0-9][a-z0-9-]*$/.test(name)) throw new LabError('input/unknown', `There is no image "${name}".`);
   const context = await readContext(join(resources, name), name);

@@ -6,9 +6,9 @@ import type { Readable } from 'node:stream';
 import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { parentFolder, slimFiles, waitFor } from './bootstrap-parts.ts';
 
-const prefix = 'quorate-base-';
+const folderPrefix = 'quorate-base-';
 
-/** Left out of the image: caches, documentation, translations, and files that the engine provides. */
+/** Paths that are left out of the image: caches, documentation, translations, and files that the engine provides. */
 const excluded = [
   './dev/*',
   './proc/*',
@@ -27,8 +27,8 @@ const excluded = [
 ];
 
 /**
- * Bootstraps a small Debian as root, and passes its tar to `use`. The tree is removed afterwards, or by the next call
- * if this process is killed.
+ * Bootstraps a minimal Debian with debootstrap, which needs root, and passes its tar to `use`. The temporary tree is
+ * removed afterwards, or by the next call if this process is killed.
  * @param suite `trixie`, `bookworm`
  * @throws LabError 'image/unavailable' with the last lines of debootstrap's output; 'cancelled'
  */
@@ -38,11 +38,11 @@ export async function debootstrap(
   onLine: (line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const tree = await makeProcessFolder(parentFolder, prefix, removeTree);
+  const tree = await makeProcessFolder(parentFolder, folderPrefix, removeTree);
   const atExit = () => rmSync(tree, { recursive: true, force: true });
   process.once('exit', atExit);
   try {
-    // When this process is killed, debootstrap gets SIGTERM and unmounts what it has mounted.
+    // With `--pdeathsig`, debootstrap gets SIGTERM if this process is killed, and unmounts what it has mounted.
     const args = ['--pdeathsig', 'TERM', 'debootstrap', '--variant=minbase', suite, tree];
     const child = spawn('setpriv', args, { stdio: ['ignore', 'pipe', 'pipe'] });
     await waitFor(child, { name: 'debootstrap', output: [child.stdout, child.stderr], onLine, signal });
@@ -50,8 +50,8 @@ export async function debootstrap(
       await mkdir(join(tree, path, '..'), { recursive: true });
       await writeFile(join(tree, path), text, { mode });
     }
-    const archive = ['-C', tree, '--numeric-owner', ...excluded.map((pattern) => `--exclude=${pattern}`), '-c', '.'];
-    const tar = spawn('tar', archive, { stdio: ['ignore', 'pipe', 'pipe'] });
+    const tarArgs = ['-C', tree, '--numeric-owner', ...excluded.map((pattern) => `--exclude=${pattern}`), '-c', '.'];
+    const tar = spawn('tar', tarArgs, { stdio: ['ignore', 'pipe', 'pipe'] });
     await Promise.all([use(tar.stdout), waitFor(tar, { name: 'tar', output: [tar.stderr], signal })]);
   } finally {
     await removeTree(tree);
@@ -59,7 +59,7 @@ export async function debootstrap(
   }
 }
 
-/** Removes a tree. First unmounts what is still mounted in it, e.g. /proc by a killed debootstrap. */
+/** Removes a bootstrap tree, after unmounting anything still mounted in it, e.g. /proc by a killed debootstrap. */
 async function removeTree(tree: string): Promise<void> {
   const mounts = (await readFile('/proc/self/mountinfo', 'utf8'))
     .split('\n')

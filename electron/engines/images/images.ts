@@ -11,15 +11,15 @@ import { BuildOrder } from './build-order.ts';
 import { readImageFolder, type BuildSource, type OtherImages } from './build-source.ts';
 import { SharedWork } from '../../lib/shared-work.ts';
 
-/** Tags of images that this class builds. */
-const builtTag = /^quorate\/[a-z0-9-]+:([0-9a-f]{8}|[0-9a-f]{32})$/;
+/** Matches the tags of images that this class builds. */
+const builtTagPattern = /^quorate\/[a-z0-9-]+:([0-9a-f]{8}|[0-9a-f]{32})$/;
 
-/** The image of sidecars, with nftables, iproute2, tcpdump and Perl. It is built when it is first needed. */
+/** The name of the sidecar image, which has nftables, iproute2, tcpdump and Perl. It is built on first use. */
 export const netImage = 'net';
 
 export interface ImagesOptions {
   readonly engine: Engine;
-  /** Folder with a build context for each image: `resources/images`. */
+  /** The folder with one build context per image: `resources/images`. */
   readonly resources: string;
   readonly others?: OtherImages;
   readonly platform?: NodeJS.Platform;
@@ -27,8 +27,9 @@ export interface ImagesOptions {
 }
 
 /**
- * The node images. Tags contain a hash of the content, so an image that exists is up to date. `base:<suite>` is Debian,
- * and each of the others is built from a folder of `resources/images`, or from that of a recipe.
+ * Builds node images on demand and tracks their state. Tags contain a hash of the content, so an image that exists is
+ * up to date. The name `base:<suite>` stands for Debian; every other image is built from a folder in `resources/images`
+ * or from a recipe folder.
  */
 export class Images {
   private readonly engine: Engine;
@@ -37,11 +38,14 @@ export class Images {
   private readonly host: Pick<BaseImageOptions, 'canBootstrap' | 'isRoot'>;
   private readonly order = new BuildOrder();
   private readonly work = new Map<Engine, SharedWork<string>>();
-  /** A name is here once for each caller that builds it. */
+  /** The images being built. A name appears once for each caller that builds it. */
   private readonly building: string[] = [];
-  /** Why the last attempt to build an image failed. Only for the image whose own build failed, not for its children. */
+  /**
+   * The error of the last failed build of each image. Only the image whose own build failed is recorded, not its
+   * children.
+   */
   private readonly failures = new Map<string, WireError>();
-  /** The last line of each image that a caller of `ensure` waits for. */
+  /** The latest log line of each image that a caller of `ensure` waits for. */
   private readonly lines = new Map<string, string>();
   private readonly lineListeners = new Set<() => void>();
   private readonly listeners = new Set<() => void>();
@@ -54,29 +58,30 @@ export class Images {
   }
 
   /**
-   * The tag of an image: `quorate/<name>:<8 hex digits>`, a hash of its files and of its parent's tag.
-   * `base:trixie` is always `quorate/base:trixie`, even if `ensure` would use Debian's own image.
+   * Returns the tag of an image: `quorate/<name>:<8 hex digits>`, a hash of its files and its parent's tag. For
+   * `base:trixie` it is always `quorate/base:trixie`, even if `ensure` would use Debian's own image.
    * @throws LabError 'input/unknown'
    */
   async tag(name: string): Promise<string> {
-    const base = baseOf(name);
+    const base = parseBaseSuite(name);
     if (base !== null) return `quorate/base:${base}`;
     const source = await this.source(name);
     return source.tag(await this.tag(source.parent));
   }
 
   /**
-   * `building` while this process builds it, or its parents for it; `unknown` if the engine is unreachable.
+   * Returns the state of an image: `ready`, `to-build`, `building` while this process builds it or its ancestors for
+   * it, or `unknown` if the engine is unreachable.
    * @throws LabError 'input/unknown'
    */
   async state(name: string): Promise<ImageState> {
     const tag = await this.tag(name);
     if (this.building.includes(name)) return 'building';
-    const base = baseOf(name);
+    const base = parseBaseSuite(name);
     try {
-      const found = base === null ? this.engine.images.has(tag) : findBaseImage(this.engine, base);
-      const present = ((await found) ?? false) !== false;
-      return present ? 'ready' : 'to-build';
+      const lookup = base === null ? this.engine.images.has(tag) : findBaseImage(this.engine, base);
+      const isPresent = ((await lookup) ?? false) !== false;
+      return isPresent ? 'ready' : 'to-build';
     } catch (error) {
       if (error instanceof LabError) return 'unknown';
       throw error;
@@ -84,15 +89,15 @@ export class Images {
   }
 
   /**
-   * Why this process could not build the image, or one that it is based on. Null if there was no such attempt, or the
-   * image exists by now.
+   * Returns the error with which this process failed to build the image or one of its ancestors. Returns null if no
+   * build failed, or if the image exists by now.
    * @throws LabError 'input/unknown'
    */
   async failure(name: string): Promise<WireError | null> {
     if (this.failures.size === 0) return null;
-    for (const one of (await this.lineage(name)).toReversed()) {
-      if ((await this.state(one)) !== 'to-build') return null;
-      const failure = this.failures.get(one);
+    for (const ancestor of (await this.lineage(name)).toReversed()) {
+      if ((await this.state(ancestor)) !== 'to-build') return null;
+      const failure = this.failures.get(ancestor);
       if (failure !== undefined) return failure;
     }
     return null;
@@ -105,9 +110,9 @@ export class Images {
   }
 
   /**
-   * Builds the image if it does not exist, and returns its tag. Simultaneous calls share one build, which is cancelled
-   * when all are aborted. Builds of {@link prebuild} that this one does not need are interrupted until it has ended.
-   * @param engine by default the one whose images `state` shows
+   * Builds the image if it does not exist, and returns its tag. Concurrent calls share one build, which is cancelled
+   * once all of them have aborted. Unrelated builds started by {@link prebuild} are suspended until it has finished.
+   * @param engine by default the one whose images `state` describes
    * @throws LabError 'image/unavailable' | 'image/build-failed' | 'cancelled' | 'engine/*'
    */
   async ensure(
@@ -125,15 +130,15 @@ export class Images {
     };
     try {
       this.showLine(name, `Build ${tag}`);
-      return await this.order.first(await this.lineage(name), () => this.join(name, engine, show, signal));
+      return await this.order.first(await this.lineage(name), () => this.joinBuild(name, engine, show, signal));
     } finally {
       this.showLine(name, null);
     }
   }
 
   /**
-   * Calls the listener now and with each line while `ensure` builds this image, and with null while it does not.
-   * Returns a function that ends this.
+   * Subscribes to the latest log line of an image that `ensure` is building; the line is null while there is no such
+   * build. The listener is called immediately and on each change. Returns a function that unsubscribes.
    */
   watchLine(name: string, onLine: (line: string | null) => void): () => void {
     let last = this.lines.get(name) ?? null;
@@ -148,45 +153,47 @@ export class Images {
   }
 
   /**
-   * Builds the image while no caller of {@link ensure} waits for another one. A parent that has failed is not tried
-   * again.
+   * Builds the image in the background, yielding to callers of {@link ensure} that wait for other images. An ancestor
+   * whose build has failed is not retried.
    * @throws as `ensure`
    */
   async prebuild(name: string, onLine: (line: string) => void, signal: AbortSignal): Promise<void> {
     if ((await this.state(name)) === 'ready') return;
-    for (const one of await this.lineage(name)) {
-      const failure = await this.failure(one);
+    for (const ancestor of await this.lineage(name)) {
+      const failure = await this.failure(ancestor);
       if (failure !== null) throw fromWireError(failure);
-      const build = (abort: AbortSignal) => this.whileBuilding(name, () => this.join(one, this.engine, onLine, abort));
-      await this.order.later(one, build, signal);
+      const build = (abort: AbortSignal) =>
+        this.whileBuilding(name, () => this.joinBuild(ancestor, this.engine, onLine, abort));
+      await this.order.later(ancestor, build, signal);
     }
   }
 
   /**
-   * Images built from other versions of the files in `resources/images` or of recipes, by this Quorate or another one.
+   * Lists outdated images: those built from other versions of the files in `resources/images` or of recipes, by this or
+   * another installation of Quorate.
    * @throws LabError 'engine/*'
    */
   async old(): Promise<readonly FoundImage[]> {
     const folders = await readdir(this.resources, { withFileTypes: true });
     const names = folders.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
-    const wanted = [...names, ...(this.others?.wanted() ?? [])];
-    const present = new Set(await Promise.all(wanted.map((name) => this.tag(name))));
-    return (await this.engine.images.list()).filter(({ tag }) => builtTag.test(tag) && !present.has(tag));
+    const currentNames = [...names, ...(this.others?.wanted() ?? [])];
+    const currentTags = new Set(await Promise.all(currentNames.map((name) => this.tag(name))));
+    return (await this.engine.images.list()).filter(({ tag }) => builtTagPattern.test(tag) && !currentTags.has(tag));
   }
 
   /**
-   * Removes the old images that no container uses.
+   * Removes the outdated images that no container uses.
    * @throws LabError 'engine/*'
    */
   async removeOld(): Promise<readonly RemovedImage[]> {
     const unused = (await this.old()).filter(({ usedBy }) => usedBy.length === 0);
-    const receipt: RemovedImage[] = [];
+    const results: RemovedImage[] = [];
     // One at a time: the engine refuses to remove an image while it is removing another one with the same layers.
-    for (const { tag } of unused) receipt.push({ tag, why: await this.remove(tag) });
-    return receipt;
+    for (const { tag } of unused) results.push({ tag, why: await this.remove(tag) });
+    return results;
   }
 
-  /** Returns why the image could not be removed, e.g. because a container uses it by now; `''` if it was removed. */
+  /** Removes an image. Returns `''` on success, or else the reason, e.g. that a container has started to use it. */
   private async remove(tag: string): Promise<string> {
     try {
       await this.engine.images.remove(tag);
@@ -197,13 +204,14 @@ export class Images {
     }
   }
 
-  /** The image and those that it is based on, the base first. */
+  /** Lists the image and its ancestors, starting with the base image. */
   private async lineage(name: string): Promise<readonly string[]> {
-    if (baseOf(name) !== null) return [name];
+    if (parseBaseSuite(name) !== null) return [name];
     return [...(await this.lineage((await this.source(name)).parent)), name];
   }
 
-  private async join(
+  /** Starts the build of an image on an engine, or joins the build that is already running there. */
+  private async joinBuild(
     name: string,
     engine: Engine,
     onLine: (line: string) => void,
@@ -212,59 +220,67 @@ export class Images {
     const work = this.work.get(engine) ?? new SharedWork<string>();
     this.work.set(engine, work);
     try {
-      return await work.join(name, (line, abort) => this.make(name, engine, line, abort), onLine, signal);
+      return await work.join(name, (line, abort) => this.buildIfMissing(name, engine, line, abort), onLine, signal);
     } catch (error) {
       if (signal.aborted) throw new LabError('cancelled', 'Cancelled.', { cause: error });
       throw error;
     }
   }
 
-  private async make(
+  /** Builds an image, after its ancestors, unless the engine has it. Returns its tag. */
+  private async buildIfMissing(
     name: string,
     engine: Engine,
     onLine: (line: string) => void,
     signal: AbortSignal,
   ): Promise<string> {
-    const base = baseOf(name);
+    const base = parseBaseSuite(name);
     if (base !== null) {
       const options = { ...this.host, engine, suite: base };
-      const present = await findBaseImage(engine, base);
-      return present ?? this.attempt(name, engine, signal, () => ensureBaseImage(options, onLine, signal));
+      const existingTag = await findBaseImage(engine, base);
+      return (
+        existingTag ?? this.buildRecordingFailure(name, engine, signal, () => ensureBaseImage(options, onLine, signal))
+      );
     }
     const tag = await this.tag(name);
     if (await engine.images.has(tag)) return tag;
     const build = async () => {
       const source = await this.source(name);
-      const parent = await this.join(source.parent, engine, onLine, signal);
+      const parent = await this.joinBuild(source.parent, engine, onLine, signal);
       const tar = Readable.from([await source.pack(parent)]);
       onLine(`Build ${tag}`);
-      await this.attempt(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
+      await this.buildRecordingFailure(name, engine, signal, () => engine.images.build({ tag, tar }, onLine, signal));
       return tag;
     };
     return engine === this.engine ? this.whileBuilding(name, build) : build();
   }
 
-  /** Runs the build of one image, and keeps its error for `failure`. */
-  private async attempt<T>(name: string, engine: Engine, signal: AbortSignal, build: () => Promise<T>): Promise<T> {
-    const isShown = engine === this.engine;
-    if (isShown && this.failures.delete(name)) this.changed();
+  /** Runs the build of one image, and records its error for `failure`. */
+  private async buildRecordingFailure<T>(
+    name: string,
+    engine: Engine,
+    signal: AbortSignal,
+    build: () => Promise<T>,
+  ): Promise<T> {
+    const isDefaultEngine = engine === this.engine;
+    if (isDefaultEngine && this.failures.delete(name)) this.notifyListeners();
     try {
       return await build();
     } catch (thrown) {
       const error = withBuildFix(thrown);
-      if (isShown && !signal.aborted) this.failures.set(name, toWireError(error));
+      if (isDefaultEngine && !signal.aborted) this.failures.set(name, toWireError(error));
       throw error;
     }
   }
 
   private async whileBuilding<T>(name: string, build: () => Promise<T>): Promise<T> {
     this.building.push(name);
-    this.changed();
+    this.notifyListeners();
     try {
       return await build();
     } finally {
       this.building.splice(this.building.indexOf(name), 1);
-      this.changed();
+      this.notifyListeners();
     }
   }
 
@@ -274,7 +290,7 @@ export class Images {
     for (const listener of this.lineListeners) listener();
   }
 
-  private changed(): void {
+  private notifyListeners(): void {
     for (const listener of this.listeners) listener();
   }
 
@@ -283,7 +299,7 @@ export class Images {
   }
 }
 
-/** The suite of `base:<suite>`, or null for an image that Quorate builds. */
-function baseOf(name: string): Suite | null {
+/** Returns the Debian suite of `base:<suite>`, or null for any other image name. */
+function parseBaseSuite(name: string): Suite | null {
   return name.startsWith('base:') ? suiteOf(name.slice('base:'.length)) : null;
 }

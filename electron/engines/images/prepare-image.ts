@@ -2,7 +2,8 @@ import type { Engine } from '../engine.ts';
 import type { Images } from './images.ts';
 
 /**
- * Gives an engine what its nodes start from: a node image, or with `vm` a disk that is made of it.
+ * Makes sure that an engine has what its nodes start from: a node image or, with `vm`, a bootable disk made from that
+ * image.
  * @param image folder in `resources/images/`
  */
 export async function prepareImage(

@@ -9,25 +9,25 @@ import { lost, refusal } from './errors.ts';
 import { PinnedAgent } from './pinned-agent.ts';
 import type { Remote } from './remotes.ts';
 
-/** One request to the REST API. */
+/** One request to the Incus REST API. */
 export interface IncusCall {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  /** After `/1.0`, e.g. `/instances`. */
+  /** The path after `/1.0`, e.g. `/instances`. */
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number>>;
   /** Sent as JSON. */
   readonly body?: object;
-  /** Sent instead of JSON. */
+  /** A raw body to send instead of JSON. */
   readonly upload?: { readonly content: Readable | Buffer; readonly headers: Readonly<Record<string, string>> };
   /** What the call does, for error messages, e.g. `start the node`. */
   readonly what: string;
-  /** Milliseconds until the response is complete; for an operation, until it has ended. Default 30 000. */
+  /** Milliseconds until the response is complete or, for an operation, until it has finished. Default 30 000. */
   readonly timeout?: number;
   readonly signal?: AbortSignal;
 }
 
 /** `ResponseRaw` of Incus (shared/api/response.go). */
-interface Answer {
+interface IncusResponse {
   readonly type: 'sync' | 'async' | 'error';
   readonly metadata: unknown;
   readonly error?: string;
@@ -37,29 +37,29 @@ interface Answer {
 /** `Operation` of Incus (shared/api/operation.go). */
 export interface Operation {
   readonly id: string;
-  /** 103: it runs. 200: it has succeeded. */
+  /** 103 while the operation runs, 200 when it has succeeded. */
   readonly status_code: number;
   readonly metadata: Readonly<Record<string, unknown>> | null;
   readonly err: string;
 }
 
-const defaultTimeout = 30_000;
-/** Milliseconds in which a server responds that works. */
-const pingTimeout = 2000;
+const defaultTimeoutMs = 30_000;
+/** The time within which a healthy server responds to a ping. */
+const pingTimeoutMs = 2000;
 
 /**
- * The REST API of an Incus cluster, limited to one project. Any member can answer, and forwards requests to the member
- * that they are about. If one does not respond, the next one is asked. Every request has a deadline and takes a signal,
- * and every failure is a LabError.
+ * A client of the REST API of an Incus cluster, scoped to one project. Any cluster member can serve a request,
+ * forwarding it if it concerns another member, so the client fails over to the next address when one is unresponsive.
+ * Every request has a deadline and takes a signal, and every failure is a LabError.
  */
 export class IncusApi {
   readonly project: string;
-  /** All time limits are multiplied by this. `readHealth` sets it from the project. */
+  /** All timeouts are multiplied by this. `readClusterHealth` sets it from the project's configuration. */
   timeoutFactor = 1;
   readonly #agent: PinnedAgent;
   readonly #socketAgent: PinnedAgent;
   readonly #sockets = new Set<WebSocket>();
-  /** Those that did not respond are the last. */
+  /** The members' addresses in the order in which they are tried. Unresponsive ones are moved to the end. */
   #addresses: readonly string[];
 
   constructor(remote: Remote) {
@@ -73,35 +73,35 @@ export class IncusApi {
     return this.#addresses;
   }
 
-  /** Adds addresses to ask if no other one responds. */
+  /** Adds fallback addresses, which are tried if no other one responds. */
   learn(addresses: readonly string[]): void {
     this.#addresses = [...new Set([...this.#addresses, ...addresses])];
   }
 
-  /** The `metadata` of the response. */
+  /** Sends a request and returns the `metadata` of its response. */
   async json<T>(call: IncusCall): Promise<T> {
-    return this.#ask(call, async (response) => (await readAnswer(response, call, this.project)).metadata as T);
+    return this.#request(call, async (response) => (await readResponse(response, call, this.project)).metadata as T);
   }
 
-  /** Starts an operation, and waits until it has ended. */
+  /** Starts an asynchronous operation and waits until it has finished. */
   async operation(call: IncusCall): Promise<Operation> {
-    const began = Date.now();
-    const { timeout = defaultTimeout } = call;
+    const startedAt = Date.now();
+    const { timeout = defaultTimeoutMs } = call;
     const started = await this.json<Operation | null>(call);
-    // Some calls are operations only if they take long.
+    // Some calls return an operation only if they take long.
     if (started?.id === undefined) return { id: '', status_code: 200, metadata: null, err: '' };
     return this.wait(started.id, {
       ...call,
-      timeout: Math.max(1000, timeout - (Date.now() - began) / this.timeoutFactor),
+      timeout: Math.max(1000, timeout - (Date.now() - startedAt) / this.timeoutFactor),
     });
   }
 
-  /** Waits for the end of an operation. */
+  /** Waits until an operation has finished, and throws if it failed or timed out. */
   async wait(
     id: string,
-    { what, signal, timeout = defaultTimeout }: Omit<IncusCall, 'method' | 'path'>,
+    { what, signal, timeout = defaultTimeoutMs }: Omit<IncusCall, 'method' | 'path'>,
   ): Promise<Operation> {
-    const ended = await this.json<Operation>({
+    const result = await this.json<Operation>({
       method: 'GET',
       path: `/operations/${id}/wait`,
       query: { timeout: Math.ceil((timeout * this.timeoutFactor) / 1000) },
@@ -109,24 +109,24 @@ export class IncusApi {
       timeout: timeout + 5000,
       ...(signal === undefined ? {} : { signal }),
     });
-    if (ended.status_code === 200) return ended;
-    if (ended.status_code === 103) throw late(timeout * this.timeoutFactor, what);
-    throw refusal(ended.status_code, ended.err, what, this.project);
+    if (result.status_code === 200) return result;
+    if (result.status_code === 103) throw createTimeoutError(timeout * this.timeoutFactor, what);
+    throw refusal(result.status_code, result.err, what, this.project);
   }
 
-  /** The last `most` bytes of a file; null if the response is JSON, i.e. a folder. */
-  file(call: IncusCall, most: number): Promise<FileEnd | null> {
-    return this.#ask(call, async (response) => {
-      if (response.statusCode !== 200) await readAnswer(response, call, this.project);
-      const content = await keepEnd(response, most);
+  /** Downloads the last `maxBytes` of a file. Returns null if the path is not a regular file. */
+  file(call: IncusCall, maxBytes: number): Promise<FileEnd | null> {
+    return this.#request(call, async (response) => {
+      if (response.statusCode !== 200) await readResponse(response, call, this.project);
+      const content = await keepEnd(response, maxBytes);
       return response.headers['x-incus-type'] === 'file' ? content : null;
     });
   }
 
-  /** The names in a folder of an instance; null if the path is something else. */
+  /** Lists the names in a folder of an instance. Returns null if the path is not a folder. */
   folder(call: IncusCall): Promise<readonly string[] | null> {
-    return this.#ask(call, async (response) => {
-      if (response.statusCode !== 200) await readAnswer(response, call, this.project);
+    return this.#request(call, async (response) => {
+      if (response.statusCode !== 200) await readResponse(response, call, this.project);
       const content = await buffer(response);
       if (response.headers['x-incus-type'] !== 'directory') return null;
       return (JSON.parse(content.toString()) as { readonly metadata: readonly string[] | null }).metadata ?? [];
@@ -135,7 +135,7 @@ export class IncusApi {
 
   /** Opens a websocket. @throws LabError 'engine/*' */
   socket(path: string, query: Readonly<Record<string, string>>, what: string): Promise<WebSocket> {
-    return this.#anywhere('GET', undefined, async (address) => {
+    return this.#withFailover('GET', undefined, async (address) => {
       const socket = new WebSocket(`wss://${address}/1.0${path}?${this.#query(query)}`, {
         agent: this.#socketAgent,
         handshakeTimeout: 10_000 * this.timeoutFactor,
@@ -144,12 +144,12 @@ export class IncusApi {
       await new Promise<void>((resolve, reject) => {
         socket.once('open', resolve).once('error', reject);
         socket.once('unexpected-response', (_request, response: IncomingMessage) => {
-          readAnswer(response, { what }, this.project).then(() => reject(new Error('no websocket')), reject);
+          readResponse(response, { what }, this.project).then(() => reject(new Error('no websocket')), reject);
         });
       });
       this.#sockets.add(socket);
       socket.once('close', () => this.#sockets.delete(socket));
-      // A `close` follows each error.
+      // Errors can be ignored here, because a `close` event follows each.
       return socket.on('error', () => undefined);
     }).catch((error: unknown) => {
       throw lost(error, what);
@@ -167,10 +167,10 @@ export class IncusApi {
     return new URLSearchParams(entries.map(([key, value]) => [key, String(value)])).toString();
   }
 
-  async #ask<T>(call: IncusCall, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
+  async #request<T>(call: IncusCall, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { signal, what } = call;
     try {
-      return await this.#anywhere(call.method, signal, (address) => this.#send(address, call, read));
+      return await this.#withFailover(call.method, signal, (address) => this.#send(address, call, read));
     } catch (error) {
       if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
       throw lost(error, what);
@@ -178,33 +178,33 @@ export class IncusApi {
   }
 
   /**
-   * Tries one address after the other. Repeats a request only if it has not reached a server, or if that server is gone
-   * and the request changes nothing.
+   * Runs `attempt` against one address after another. A request is retried only if it never reached a server, or if
+   * that server is down and the request is read-only.
    */
-  async #anywhere<T>(
+  async #withFailover<T>(
     method: IncusCall['method'],
     signal: AbortSignal | undefined,
     attempt: (address: string) => Promise<T>,
   ): Promise<T> {
-    let last: unknown = new LabError('engine/unreachable', 'The Incus cluster has no address.');
+    let lastError: unknown = new LabError('engine/unreachable', 'The Incus cluster has no address.');
     for (const address of this.#addresses) {
       if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
       try {
         return await attempt(address);
       } catch (error) {
-        last = error;
-        // This server may be fine and wait for another one, which is lost.
-        const isDead = neverArrived(error) || (isLost(error) && !(await this.#responds(address)));
+        lastError = error;
+        // After a timeout, ping the server: it may be healthy, and only waiting for another member that is down.
+        const isDead = isConnectFailure(error) || (isResponseLost(error) && !(await this.#isResponsive(address)));
         if (!isDead) throw error;
         this.#addresses = [...this.#addresses.filter((other) => other !== address), address];
-        if (method !== 'GET' && !neverArrived(error)) throw error;
+        if (method !== 'GET' && !isConnectFailure(error)) throw error;
       }
     }
-    throw last;
+    throw lastError;
   }
 
-  async #responds(address: string): Promise<boolean> {
-    const call = { method: 'GET', path: '', timeout: pingTimeout, what: 'reach a host' } as const;
+  async #isResponsive(address: string): Promise<boolean> {
+    const call = { method: 'GET', path: '', timeout: pingTimeoutMs, what: 'reach a host' } as const;
     return this.#send(address, call, (response) => Promise.resolve(response.resume())).then(
       () => true,
       () => false,
@@ -213,9 +213,9 @@ export class IncusApi {
 
   async #send<T>(address: string, call: IncusCall, read: (response: IncomingMessage) => Promise<T>): Promise<T> {
     const { signal, upload } = call;
-    const timeout = (call.timeout ?? defaultTimeout) * this.timeoutFactor;
+    const timeoutMs = (call.timeout ?? defaultTimeoutMs) * this.timeoutFactor;
     const json = call.body === undefined ? null : Buffer.from(JSON.stringify(call.body));
-    const sent = request(`https://${address}/1.0${call.path}?${this.#query(call.query)}`, {
+    const httpRequest = request(`https://${address}/1.0${call.path}?${this.#query(call.query)}`, {
       method: call.method,
       agent: this.#agent,
       headers: {
@@ -223,25 +223,26 @@ export class IncusApi {
         ...upload?.headers,
       },
     });
-    // After `destroy(error)` the response can fail with another error, so the reason is kept here.
-    let stopped: LabError | null = null;
+    // After `destroy(error)` the response can fail with a different error, so the real reason is recorded here.
+    let abortReason: LabError | null = null;
     const stop = (error: LabError) => {
-      stopped = error;
-      sent.destroy(error);
+      abortReason = error;
+      httpRequest.destroy(error);
     };
     const cancel = () => stop(new LabError('cancelled', 'Cancelled.'));
-    const timer = setTimeout(() => stop(late(timeout, call.what)), timeout);
+    const timer = setTimeout(() => stop(createTimeoutError(timeoutMs, call.what)), timeoutMs);
     signal?.addEventListener('abort', cancel, { once: true });
     try {
       const response = new Promise<IncomingMessage>((resolve, reject) => {
-        sent.once('response', resolve).on('error', reject);
+        httpRequest.once('response', resolve).on('error', reject);
       });
-      if (upload === undefined || Buffer.isBuffer(upload.content)) sent.end(upload?.content ?? json ?? undefined);
-      else if (upload.content.errored) sent.destroy(upload.content.errored);
-      else upload.content.on('error', (error) => sent.destroy(error)).pipe(sent);
+      if (upload === undefined || Buffer.isBuffer(upload.content))
+        httpRequest.end(upload?.content ?? json ?? undefined);
+      else if (upload.content.errored) httpRequest.destroy(upload.content.errored);
+      else upload.content.on('error', (error) => httpRequest.destroy(error)).pipe(httpRequest);
       return await read(await response);
     } catch (error) {
-      throw stopped ?? error;
+      throw abortReason ?? error;
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener('abort', cancel);
@@ -249,37 +250,37 @@ export class IncusApi {
   }
 }
 
-/** @throws LabError for an error that the server responded with */
-async function readAnswer(
+/** Reads and parses a JSON response. @throws LabError if it reports an error */
+async function readResponse(
   response: IncomingMessage,
   { what }: Pick<IncusCall, 'what'>,
   project: string,
-): Promise<Answer> {
+): Promise<IncusResponse> {
   const text = (await buffer(response)).toString();
   const status = response.statusCode ?? 0;
-  let answer: Answer;
+  let parsed: IncusResponse;
   try {
-    answer = JSON.parse(text) as Answer;
+    parsed = JSON.parse(text) as IncusResponse;
   } catch {
     throw refusal(status, text.trim() || `HTTP status ${status}`, what, project);
   }
-  if (answer.type === 'error') throw refusal(answer.error_code ?? status, answer.error ?? '', what, project);
-  return answer;
+  if (parsed.type === 'error') throw refusal(parsed.error_code ?? status, parsed.error ?? '', what, project);
+  return parsed;
 }
 
-const late = (timeout: number, what: string) =>
-  new LabError('engine/unreachable', `The Incus cluster did not respond within ${timeout / 1000} s (${what}).`, {
+const createTimeoutError = (timeoutMs: number, what: string) =>
+  new LabError('engine/unreachable', `The Incus cluster did not respond within ${timeoutMs / 1000} s (${what}).`, {
     cause: Object.assign(new Error('timeout'), { code: 'LATE' }),
   });
 
-const codeOf = (error: unknown) => {
+const getErrorCode = (error: unknown) => {
   const cause = error instanceof LabError ? error.cause : error;
   return (cause as NodeJS.ErrnoException | undefined)?.code ?? '';
 };
 
-/** Whether no connection was made. */
-const neverArrived = (error: unknown) =>
-  ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'ENOTFOUND', 'EAI_AGAIN'].includes(codeOf(error));
+/** Checks whether an error means that no connection was made. */
+const isConnectFailure = (error: unknown) =>
+  ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'ETIMEDOUT', 'ENOTFOUND', 'EAI_AGAIN'].includes(getErrorCode(error));
 
-/** Whether there was no response. */
-const isLost = (error: unknown) => ['LATE', 'ECONNRESET', 'EPIPE'].includes(codeOf(error));
+/** Checks whether an error means that a request was sent but got no response. */
+const isResponseLost = (error: unknown) => ['LATE', 'ECONNRESET', 'EPIPE'].includes(getErrorCode(error));

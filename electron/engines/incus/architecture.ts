@@ -1,23 +1,30 @@
 import { LabError } from '../../../shared/errors.ts';
 import type { IncusApi } from './api.ts';
 
-/** Incus uses the names of the kernel (shared/osarch/architectures.go), images those of Go. The others are the same. */
+/**
+ * Maps the architecture names of container images (Go's) to those of Incus (the kernel's;
+ * shared/osarch/architectures.go). Unlisted names are the same in both.
+ */
 const kernelNames: Readonly<Record<string, string>> = { amd64: 'x86_64', arm64: 'aarch64', arm: 'armv7l', 386: 'i686' };
 
-/** The name in Incus of an image's architecture, e.g. `x86_64` for `amd64`. */
+/** Returns the Incus name of an image's architecture, e.g. `x86_64` for `amd64`. */
 export const incusArchitecture = (architecture: string): string => kernelNames[architecture] ?? architecture;
 
-/** @throws LabError 'image/unavailable' if the cluster cannot run programs of this image */
+/** Asserts that the cluster can run programs of an image's CPU architecture. @throws LabError 'image/unavailable' */
 export async function refuseForeign(api: Pick<IncusApi, 'json'>, tag: string, architecture: string): Promise<void> {
   const { environment } = await api.json<{ readonly environment?: { readonly architectures?: readonly string[] } }>({
     method: 'GET',
     path: '',
     what: 'read the architecture of the cluster',
   });
-  const own = incusArchitecture(architecture);
-  const able = environment?.architectures ?? [own];
-  if (able.includes(own)) return;
-  throw new LabError('image/unavailable', `The image ${tag} is for ${own}, but the cluster runs ${able[0]}.`, {
-    fix: `Node images are built by your container engine. Set DOCKER_HOST to one on ${able[0]}, e.g. ssh://USER@HOST.`,
-  });
+  const imageArchitecture = incusArchitecture(architecture);
+  const supported = environment?.architectures ?? [imageArchitecture];
+  if (supported.includes(imageArchitecture)) return;
+  throw new LabError(
+    'image/unavailable',
+    `The image ${tag} is for ${imageArchitecture}, but the cluster runs ${supported[0]}.`,
+    {
+      fix: `Node images are built by your container engine. Set DOCKER_HOST to one on ${supported[0]}, e.g. ssh://USER@HOST.`,
+    },
+  );
 }

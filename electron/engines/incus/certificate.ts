@@ -7,27 +7,27 @@ export interface ClientCertificate {
   readonly key: string;
 }
 
-const day = 24 * 60 * 60 * 1000;
-const years = 10;
+const dayMs = 24 * 60 * 60 * 1000;
+const validityYears = 10;
 
 /**
- * Makes a key and a self-signed certificate that identify a client of Incus, which knows its clients by the hash of
- * their certificate. Its fields are those of RFC 5280, 4.1.
- * @param name common name of its subject, e.g. `quorate`
+ * Generates a private key and a self-signed X.509 certificate (RFC 5280, 4.1) that identify a client to Incus, which
+ * knows its clients by the hash of their certificate.
+ * @param name the common name of the subject, e.g. `quorate`
  */
 export function makeCertificate(name: string, now = new Date()): ClientCertificate {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const algorithm = sequence(oid('1.2.840.10045.4.3.2')); // ecdsa-with-SHA256
   const subject = sequence(der(tag.set, sequence(oid('2.5.4.3'), der(tag.utf8, Buffer.from(name))))); // commonName
-  const inDays = (days: number) => time(new Date(now.getTime() + days * day));
+  const inDays = (days: number) => time(new Date(now.getTime() + days * dayMs));
   const forClients = der(tag.octetString, sequence(oid('1.3.6.1.5.5.7.3.2'))); // clientAuth
   const body = sequence(
     der(tag.explicit(0), unsigned(Buffer.from([2]))), // version 3
     unsigned(randomBytes(16)), // serial number
     algorithm,
     subject,
-    // The clock of the server may be behind.
-    sequence(inDays(-1), inDays(years * 365)),
+    // Validity starts a day early, since the server's clock may be behind.
+    sequence(inDays(-1), inDays(validityYears * 365)),
     subject,
     publicKey.export({ type: 'spki', format: 'der' }),
     der(tag.explicit(3), sequence(sequence(oid('2.5.29.37'), forClients))), // extKeyUsage

@@ -21,12 +21,15 @@ import { savedInstance } from './saved-instance.ts';
 import { chooseHost, type Placed } from './spread.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
-/** Milliseconds. The first node on a host also copies the image there. */
-const createTimeout = 300_000;
+/** How long creating an instance may take. For the first node on a host, this includes copying the image there. */
+const createTimeoutMs = 300_000;
 
-/** Creates nodes, spread over the hosts. */
+/**
+ * Creates nodes as Incus instances, spread across the cluster's hosts. Each node also gets a record (an Incus profile,
+ * see `records.ts`) that holds its labels.
+ */
 export class NodeMaker {
-  /** Nodes that are being created and may not have a record yet. */
+  /** The placements of nodes that are being created and may not have a record yet. */
   readonly #placing = new Set<Placed>();
 
   constructor(
@@ -36,14 +39,14 @@ export class NodeMaker {
   ) {}
 
   /**
-   * Returns the id of the new node, which does not run.
+   * Creates a node without starting it, and returns its id.
    * @throws LabError 'engine/conflict' | 'image/unavailable' | 'engine/not-found'
    */
   async create(spec: NodeSpec, signal: AbortSignal): Promise<string> {
     const { api, volumes } = this;
     const [image, hosts, records, pool] = await Promise.all([
       this.images.find(spec.image, spec.vm).catch((error: unknown) => {
-        // A restored node only needs its saved disk.
+        // A restored node needs only its saved disk, so the image may be missing.
         if (spec.snapshot !== undefined && isCode(error, 'image/unavailable')) return null;
         throw error;
       }),
@@ -52,26 +55,28 @@ export class NodeMaker {
       volumes.pool(),
     ]);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-    const networks = await this.#attachments(spec, records);
-    const saved = spec.snapshot === undefined ? null : savedNode(records, spec, spec.snapshot);
-    const fixed = saved?.facts['host'] ?? (await this.#hostOfData(spec));
+    const networks = await this.#buildAttachments(spec, records);
+    const saved = spec.snapshot === undefined ? null : getSavedNodeRecord(records, spec, spec.snapshot);
+    const pinnedHost = saved?.facts['host'] ?? (await this.#findVolumeHost(spec));
     const role = spec.labels[label.role] ?? 'node';
-    const online = spec.vm
+    const eligibleHosts = spec.vm
       ? await hostsForMachines(api, hosts)
       : hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name);
-    // No await from here until the host is reserved.
-    const host = fixed ?? chooseHost(online, [...placedNodes(records), ...this.#placing], { lab: spec.lab, role });
+    // There must be no await between choosing the host and reserving it, so that concurrent calls see each other's
+    // choices.
+    const host =
+      pinnedHost ?? chooseHost(eligibleHosts, [...listPlacements(records), ...this.#placing], { lab: spec.lab, role });
     if (host === null) throw new LabError('engine/unreachable', 'No host of the Incus cluster responds.');
-    const placed = { lab: spec.lab, role, host };
-    this.#placing.add(placed);
-    let made: readonly string[] = [];
+    const placement = { lab: spec.lab, role, host };
+    this.#placing.add(placement);
+    let createdVolumes: readonly string[] = [];
     let hasRecord = false;
     try {
-      const data = await volumes.prepare(spec, host);
-      made = data.made;
+      const prepared = await volumes.prepare(spec, host);
+      createdVolumes = prepared.made;
       if (spec.snapshot !== undefined) await this.#restoreVolumes(spec, spec.snapshot, host, signal);
       const id = newId(spec);
-      await this.#record(spec, { id, host }, data.labels, records);
+      await this.#createNodeRecord(spec, { id, host }, prepared.labels, records);
       hasRecord = true;
       await api.operation({
         method: 'POST',
@@ -85,21 +90,21 @@ export class NodeMaker {
               ? { type: 'image', alias: aliasOf(spec.image, spec.vm) }
               : { type: 'copy', source: savedInstance(saved.name), instance_only: true },
         },
-        timeout: createTimeout,
+        timeout: createTimeoutMs,
         signal,
       });
       return id;
     } catch (error) {
       if (hasRecord) await this.#cleanUp(spec.name).catch(() => undefined);
-      for (const name of made) await volumes.remove(name).catch(() => undefined);
+      for (const name of createdVolumes) await volumes.remove(name).catch(() => undefined);
       throw error;
     } finally {
-      this.#placing.delete(placed);
+      this.#placing.delete(placement);
     }
   }
 
-  #attachments({ networks, vm }: NodeSpec, records: readonly ObjectRecord[]): Promise<readonly Attachment[]> {
-    const all = networks.map(async ({ name, address }) => {
+  #buildAttachments({ networks, vm }: NodeSpec, records: readonly ObjectRecord[]): Promise<readonly Attachment[]> {
+    const attachments = networks.map(async ({ name, address }) => {
       const network = { ...networkOf(records, name), address };
       if (vm !== true) return network;
       const path = `/networks/${encodeURIComponent(network.bridge)}/state`;
@@ -110,14 +115,14 @@ export class NodeMaker {
       });
       return { ...network, mtu };
     });
-    return Promise.all(all);
+    return Promise.all(attachments);
   }
 
-  /** The host of the data that a node takes over. */
-  async #hostOfData({ takesOver, volumes = [] }: NodeSpec): Promise<string | null> {
+  /** Returns the host that stores the volumes which a node takes over, or null if it takes over none. */
+  async #findVolumeHost({ takesOver, volumes = [] }: NodeSpec): Promise<string | null> {
     if (takesOver !== true || volumes.length === 0) return null;
-    const found = await this.volumes.list();
-    return found.find(({ name }) => volumes.some((volume) => volume.name === name))?.location ?? null;
+    const existingVolumes = await this.volumes.list();
+    return existingVolumes.find(({ name }) => volumes.some((volume) => volume.name === name))?.location ?? null;
   }
 
   async #restoreVolumes(spec: NodeSpec, name: string, host: string, signal: AbortSignal): Promise<void> {
@@ -128,7 +133,7 @@ export class NodeMaker {
     }
   }
 
-  async #record(
+  async #createNodeRecord(
     spec: NodeSpec,
     { id, host }: { readonly id: string; readonly host: string },
     inherited: Readonly<Record<string, string>>,
@@ -150,12 +155,15 @@ export class NodeMaker {
       },
     };
     const isLeftover = records.some(({ name, kind, isUsed }) => name === spec.name && kind === 'node' && !isUsed);
-    // The process that made it was killed before it could create the instance.
+    // A record without an instance was left by a process that was killed between creating the two.
     if (isLeftover) await removeRecord(this.api, spec.name);
     await createRecord(this.api, record);
   }
 
-  /** Removes what a failed or cancelled creation has left. An instance of that name without the record is not ours. */
+  /**
+   * Removes the instance and the record left by a failed or cancelled creation. An instance of that name which does not
+   * use the record belongs to somebody else, and is left alone.
+   */
   async #cleanUp(name: string): Promise<void> {
     const path = `/instances/${encodeURIComponent(name)}`;
     if ((await findRecord(this.api, name))?.isUsed === true)
@@ -164,7 +172,7 @@ export class NodeMaker {
   }
 }
 
-/** @throws LabError 'engine/not-found' */
+/** Returns the bridge and prefix length of a lab network, from its record. @throws LabError 'engine/not-found' */
 export function networkOf(
   records: readonly ObjectRecord[],
   name: string,
@@ -174,8 +182,11 @@ export function networkOf(
   return { name, bridge: facts['bridge'] ?? '', prefix: (facts['subnet'] ?? '').replace(/^.*\//, '') };
 }
 
-/** @throws LabError 'engine/not-found' if the snapshot does not have this node */
-function savedNode(records: readonly ObjectRecord[], { lab, node }: NodeSpec, name: string): ObjectRecord {
+/**
+ * Returns the record of a node's saved copy in a snapshot.
+ * @throws LabError 'engine/not-found' if the snapshot does not have this node
+ */
+function getSavedNodeRecord(records: readonly ObjectRecord[], { lab, node }: NodeSpec, name: string): ObjectRecord {
   const saved = records.find(
     ({ kind, labels }) =>
       kind === 'saved' &&
@@ -187,7 +198,7 @@ function savedNode(records: readonly ObjectRecord[], { lab, node }: NodeSpec, na
   throw new LabError('engine/not-found', `The snapshot ${name} of ${lab} does not have ${node}.`);
 }
 
-function placedNodes(records: readonly ObjectRecord[]): readonly Placed[] {
+function listPlacements(records: readonly ObjectRecord[]): readonly Placed[] {
   return records
     .filter(({ kind, isUsed }) => kind === 'node' && isUsed)
     .map(({ labels, facts }) => ({

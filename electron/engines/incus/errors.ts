@@ -1,19 +1,22 @@
 /* oxlint-disable quorate/own-words -- the messages are those of Incus */
 import { LabError, type ErrorCode } from '../../../shared/errors.ts';
 
-/** Codes by the words of Incus, since most of its errors have the HTTP status 400 or 500. The first match counts. */
+/**
+ * Maps patterns in Incus error messages to error codes, since most of its errors have the uninformative HTTP status 400
+ * or 500. The first match wins.
+ */
 const codes: readonly (readonly [RegExp, ErrorCode])[] = [
   [/is not running|is frozen|not running|qemu\.monitor/i, 'node/not-running'],
   [/already exists|already in use|UNIQUE constraint/i, 'engine/conflict'],
   [/not found|doesn't exist/i, 'engine/not-found'],
-  // Errors of one member about another one.
+  // Errors that one cluster member reports about another.
   [
     /(failed to connect|unable to connect|connection refused|no route to host|i\/o timeout|is down|currently offline)/i,
     'engine/unreachable',
   ],
 ];
 
-/** What helps against the limits of a project. */
+/** The commands that fix errors caused by a project's restrictions or by a missing tool. */
 const fixes: readonly (readonly [RegExp, string])[] = [
   [/doesn't allow cluster member targeting/i, 'incus project set PROJECT restricted.cluster.target=allow'],
   [/nesting is forbidden/i, 'incus project set PROJECT restricted.containers.nesting=allow'],
@@ -24,20 +27,20 @@ const fixes: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * An error that Incus responded with.
+ * Converts an error response of Incus into a LabError.
  * @param what what the request does, e.g. `start the node`
  */
 export function refusal(status: number, message: string, what: string, project: string): LabError {
   const byStatus: Readonly<Record<number, ErrorCode>> = { 404: 'engine/not-found', 409: 'engine/conflict' };
-  const code = byStatus[status] ?? codes.find(([words]) => words.test(message))?.[1] ?? 'engine/refused';
-  const fix = fixes.find(([words]) => words.test(message))?.[1].replace('PROJECT', project);
+  const code = byStatus[status] ?? codes.find(([pattern]) => pattern.test(message))?.[1] ?? 'engine/refused';
+  const fix = fixes.find(([pattern]) => pattern.test(message))?.[1].replace('PROJECT', project);
   return new LabError(code, `Incus could not ${what}: ${message}`, {
     detail: message,
     ...(fix === undefined ? {} : { fix: `An administrator of the cluster can change this: \`${fix}\`` }),
   });
 }
 
-/** An error of the connection. */
+/** Converts a connection failure into a LabError. */
 export function lost(thrown: unknown, what: string): LabError {
   if (thrown instanceof LabError) return thrown;
   const error = thrown instanceof Error ? thrown : new Error(String(thrown));

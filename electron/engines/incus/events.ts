@@ -16,13 +16,14 @@ interface LifecycleEvent {
     readonly action: string;
     /** E.g. `/1.0/instances/ovn-raft-1-node-1?project=anna`. */
     readonly source: string;
-    /** Who asked for it; missing if an instance ended by itself. */
+    /** Who requested the action; absent if an instance exited by itself. */
     readonly requestor?: object | null;
   };
 }
 
 /**
- * Actions of Incus, as those of a container engine. A killed node also causes `die`, and one that was shut down `stop`.
+ * Maps Incus lifecycle actions to the actions of `EngineEvent`, which are modelled on Docker's. A kill yields `kill`
+ * and `die`, and a shutdown yields `die` and `stop`.
  */
 const actions: Readonly<Record<string, readonly string[]>> = {
   'instance-created': ['create'],
@@ -35,17 +36,17 @@ const actions: Readonly<Record<string, readonly string[]>> = {
   'instance-deleted': ['destroy'],
 };
 
-/** What events are read from. */
+/** The sources from which engine events are derived. */
 export interface EventSources {
   readonly api: IncusApi;
   readonly hosts: HostWatch;
-  /** The current state of a node, see `Engine.look`. */
+  /** Returns the current state of a node; see `Engine.inspectNode`. */
   readonly look: (id: string) => Promise<FoundNode | null>;
 }
 
 /**
- * Follows the events of all hosts through one of them, until the signal fires or the connection ends. Resolves when the
- * cluster has accepted the request.
+ * Follows the lifecycle events of the whole Incus cluster through one member, together with host outages, until the
+ * signal aborts or the connection closes. Resolves when the cluster has accepted the request.
  */
 export async function followEvents(
   { api, hosts, look }: EventSources,
@@ -58,7 +59,7 @@ export async function followEvents(
   const records = new Map<string, ObjectRecord>();
   for (const record of await listRecords(api)) records.set(record.name, record);
   const reader = new EventReader(api, records, look);
-  // One at a time, so that events stay in order although some need a request.
+  // Events are processed sequentially, so that they stay in order although some need a request.
   let queue = Promise.resolve();
   const send = (read: () => Promise<readonly EngineEvent[]>) => {
     queue = queue.then(async () => {
@@ -66,19 +67,21 @@ export async function followEvents(
         const events = await read();
         if (!signal.aborted) events.forEach(onEvent);
       } catch (error) {
-        // What was missed is found when the caller lists everything again.
+        // Closing the socket triggers `onEnd`, after which the caller lists everything again and finds what was missed.
         if (!(error instanceof LabError)) throw error;
         socket.terminate();
       }
     });
   };
   socket.on('message', (data: Buffer) => send(() => reader.read(JSON.parse(data.toString()) as LifecycleEvent)));
-  const leaveHosts = hosts.follow((host, isOnline) => send(() => Promise.resolve(reader.readHost(host, isOnline))));
+  const unsubscribeHosts = hosts.follow((host, isOnline) =>
+    send(() => Promise.resolve(reader.readHost(host, isOnline))),
+  );
   const stop = () => socket.terminate();
   signal.addEventListener('abort', stop, { once: true });
   if (signal.aborted) stop();
   whenClosed(socket, () => {
-    leaveHosts();
+    unsubscribeHosts();
     signal.removeEventListener('abort', stop);
     if (!signal.aborted) void queue.then(onEnd, onEnd);
   });
@@ -89,12 +92,12 @@ function whenClosed(socket: WebSocket, then: () => void): void {
   else socket.once('close', then);
 }
 
-/** Turns events of Incus into those of the engine. */
+/** Translates Incus lifecycle events into `EngineEvent`s. */
 export class EventReader {
-  /** Networks that each node was attached to, by the name of the node. */
+  /** The networks that each node was last seen attached to, by node name. */
   readonly #attached = new Map<string, readonly string[]>();
 
-  /** @param records the objects that are known, by name */
+  /** @param records the known records of lab objects (see `records.ts`), by name */
   constructor(
     private readonly api: IncusApi,
     private readonly records: Map<string, ObjectRecord>,
@@ -111,33 +114,36 @@ export class EventReader {
     const record = (isCreated ? null : this.records.get(name)) ?? (await this.#find(name));
     if (record?.kind !== 'node') return [];
     if (action === 'instance-updated') return this.#readUpdate(record, at);
-    const known = actions[action] ?? [];
-    // A node that ended by itself was not stopped.
-    const own = known.filter((one) => one !== 'stop' || (requestor !== undefined && requestor !== null));
+    const mapped = actions[action] ?? [];
+    // Omit `stop` for a node that exited by itself.
+    const reported = mapped.filter((one) => one !== 'stop' || (requestor !== undefined && requestor !== null));
     if (isCreated) this.#attached.delete(name);
     if (action === 'instance-deleted') {
       this.records.delete(name);
       this.#attached.delete(name);
     }
-    return own.map((one) => nodeEvent(record, one, at));
+    return reported.map((one) => nodeEvent(record, one, at));
   }
 
-  /** Events for the nodes of a host that was lost or is back. */
+  /** Returns the events for the nodes of a host that was lost or is back. */
   readHost(host: string, isOnline: boolean): readonly EngineEvent[] {
     return [...this.records.values()]
       .filter(({ kind, facts }) => kind === 'node' && facts['host'] === host)
       .map((record) => nodeEvent(record, isOnline ? 'reachable' : 'unreachable', Date.now()));
   }
 
-  /** Incus does not say what was updated. */
+  /**
+   * Derives `connect` and `disconnect` events from an instance update by comparing its networks, since Incus does not
+   * say what changed.
+   */
   async #readUpdate(record: ObjectRecord, at: number): Promise<readonly EngineEvent[]> {
-    const now = (await this.look(record.facts['id'] ?? ''))?.attached.map(({ network }) => network);
-    if (now === undefined) return [];
+    const current = (await this.look(record.facts['id'] ?? ''))?.attached.map(({ network }) => network);
+    if (current === undefined) return [];
     const before = this.#attached.get(record.name) ?? Object.keys(readAddresses(record.labels));
-    this.#attached.set(record.name, now);
+    this.#attached.set(record.name, current);
     return [
-      ...before.filter((one) => !now.includes(one)).map(() => nodeEvent(record, 'disconnect', at)),
-      ...now.filter((one) => !before.includes(one)).map(() => nodeEvent(record, 'connect', at)),
+      ...before.filter((one) => !current.includes(one)).map(() => nodeEvent(record, 'disconnect', at)),
+      ...current.filter((one) => !before.includes(one)).map(() => nodeEvent(record, 'connect', at)),
     ];
   }
 

@@ -2,35 +2,35 @@ import { Duplex } from 'node:stream';
 import type { WebSocket } from 'ws';
 
 /**
- * The websockets of a command, as Incus names them. With a terminal, `0` carries input and output, and `1` and `2` are
- * missing.
+ * The websockets of a command, under the names that Incus gives them. With a terminal, `0` carries both input and
+ * output, and `1` and `2` are absent.
  */
 export interface ExecSockets {
   readonly '0': WebSocket;
   readonly '1'?: WebSocket;
   readonly '2'?: WebSocket;
-  /** Incus closes it when the command has ended. If the client closes it before, Incus kills the process. */
+  /** Incus closes this socket when the command has exited. If the client closes it first, Incus kills the process. */
   readonly control: WebSocket;
 }
 
 /**
- * Input and output of a command in an instance. Without a terminal, the output has the same frames as that of a
- * container engine, see `commands/demux.ts`. Emits `over` when the command has ended, and `close` when its output has
- * been read, too.
+ * Combines the websockets of a command in an Incus instance into one duplex stream. Without a terminal, the output is
+ * multiplexed like that of a container engine; see `commands/demux.ts`. Emits `over` when the command has exited, and
+ * `close` once its output has also been read.
  */
 export class ExecStream extends Duplex {
   readonly #outputs: readonly WebSocket[];
-  #open: number;
-  #isOver = false;
+  #openOutputCount: number;
+  #hasExited = false;
 
   constructor(private readonly sockets: ExecSockets) {
     super({ autoDestroy: false, readableHighWaterMark: 64 * 1024 });
     const { '0': terminal, '1': stdout, '2': stderr, control } = sockets;
     this.#outputs = stdout === undefined || stderr === undefined ? [terminal] : [stdout, stderr];
-    this.#open = this.#outputs.length;
-    for (const [index, socket] of this.#outputs.entries()) this.#read(socket, index + 1);
+    this.#openOutputCount = this.#outputs.length;
+    for (const [index, socket] of this.#outputs.entries()) this.#forwardOutput(socket, index + 1);
     control.once('close', () => {
-      this.#isOver = true;
+      this.#hasExited = true;
       this.emit('over');
       this.#finish();
     });
@@ -42,13 +42,13 @@ export class ExecStream extends Duplex {
   }
 
   override _write(chunk: Buffer, _encoding: BufferEncoding, done: () => void): void {
-    // A command may end without reading its input. That is not an error.
+    // A command may exit without reading its input, which is not an error.
     if (isOpen(this.sockets[0])) this.sockets[0].send(chunk, () => done());
     else done();
   }
 
   override _final(done: () => void): void {
-    // An empty message is the end of the input. A terminal has none.
+    // An empty message signals end of input. It is not sent to a terminal.
     if (!this.#hasTerminal && isOpen(this.sockets[0])) this.sockets[0].send('');
     done();
   }
@@ -62,27 +62,27 @@ export class ExecStream extends Duplex {
     return this.#outputs.length === 1;
   }
 
-  /** @param stream 1: stdout, 2: stderr */
-  #read(socket: WebSocket, stream: number): void {
+  /** Forwards the messages of an output socket to the reader, with backpressure. @param stream 1: stdout, 2: stderr */
+  #forwardOutput(socket: WebSocket, stream: number): void {
     let hasEnded = false;
     const end = () => {
       if (hasEnded) return;
       hasEnded = true;
-      this.#open--;
-      if (this.#open === 0 && !this.destroyed) this.push(null);
+      this.#openOutputCount--;
+      if (this.#openOutputCount === 0 && !this.destroyed) this.push(null);
       closeSocket(socket);
     };
     socket.on('message', (data: Buffer) => {
       // Incus marks the end of the output with an empty message, and then waits until the client closes the socket.
       if (data.length === 0) end();
-      else if (!this.destroyed && !this.push(this.#hasTerminal ? data : frame(stream, data)))
+      else if (!this.destroyed && !this.push(this.#hasTerminal ? data : encodeFrame(stream, data)))
         for (const output of this.#outputs) output.pause();
     });
     socket.on('close', end);
   }
 
   #finish(): void {
-    if (this.#isOver && this.readableEnded) this.destroy();
+    if (this.#hasExited && this.readableEnded) this.destroy();
   }
 }
 
@@ -94,7 +94,7 @@ function closeSocket(socket: WebSocket): void {
   socket.close();
 }
 
-function frame(stream: number, bytes: Buffer): Buffer {
+function encodeFrame(stream: number, bytes: Buffer): Buffer {
   const header = Buffer.alloc(8);
   header[0] = stream;
   header.writeUInt32BE(bytes.length, 4);

@@ -17,14 +17,14 @@ interface NewFile {
   readonly mode: number;
 }
 
-const noAgent = () =>
+const createNoAgentError = () =>
   new LabError('node/not-running', 'Incus only reaches the files of a virtual machine while it runs.', {
     fix: 'Start or resume the node.',
   });
 
 /**
- * Writes and reads files of nodes, which may be stopped. Of a virtual machine that does not run, only the volumes can
- * be read.
+ * Writes and reads files in Incus nodes, even stopped ones. For a virtual machine that is not running, only files in
+ * its volumes can be read.
  */
 export class NodeFiles {
   constructor(
@@ -40,24 +40,24 @@ export class NodeFiles {
     for (const { path } of files)
       if (!path.startsWith('/') || /^\/(var\/)?run\//.test(path))
         throw new LabError('input/invalid', `Files cannot be copied to ${path}.`, { field: 'path' });
-    if (isMachine(id) && (await findInstance(this.api, id))?.status !== 'Running') throw noAgent();
+    if (isMachine(id) && (await findInstance(this.api, id))?.status !== 'Running') throw createNoAgentError();
     for (const file of files) await whenBooted(this.api, () => this.#write(id, file));
   }
 
-  /** Contents of one file; null if there is no regular file at that path. */
+  /** Reads one file. Returns null if there is no regular file at that path. */
   read(id: string, path: string): Promise<Uint8Array | null> {
-    return this.#reach(id, path, (instance) => this.#read(instance, path));
+    return this.#withReadableInstance(id, path, (instance) => this.#read(instance, path));
   }
 
-  /** See `NodeAccess.copyEndFrom`. */
-  readEnd(id: string, path: string, most: number): Promise<FileEnd | null> {
-    return this.#reach(id, path, (instance) => this.#readEnd(instance, path, most));
+  /** Reads the last `maxBytes` of a file. Returns null if there is no regular file at that path. */
+  readEnd(id: string, path: string, maxBytes: number): Promise<FileEnd | null> {
+    return this.#withReadableInstance(id, path, (instance) => this.#readEnd(instance, path, maxBytes));
   }
 
-  /** See `NodeAccess.copyFolderFrom`. */
+  /** Reads the regular files directly in a folder, keyed by name. Returns null if the path does not exist. */
   readFolder(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
-    return this.#reach(id, path, async (instance) => {
-      const names = await this.#names(instance, path);
+    return this.#withReadableInstance(id, path, async (instance) => {
+      const names = await this.#listNames(instance, path);
       if (names === null) return null;
       const files = new Map<string, Uint8Array>();
       for (const name of names) {
@@ -68,31 +68,34 @@ export class NodeFiles {
     });
   }
 
-  /** See `NodeAccess.namesIn`. */
+  /** Lists the names in a folder. Returns null if the path does not exist. */
   namesIn(id: string, path: string): Promise<readonly string[] | null> {
-    return this.#reach(id, path, (instance) => this.#names(instance, path));
+    return this.#withReadableInstance(id, path, (instance) => this.#listNames(instance, path));
   }
 
-  async #names(instance: string, path: string): Promise<readonly string[] | null> {
+  async #listNames(instance: string, path: string): Promise<readonly string[] | null> {
     const names = await this.#get(instance, path, (call) => this.api.folder(call));
     if (names === null) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
     return names ?? null;
   }
 
-  /** @param read gets the API path of an instance that has the path now */
-  async #reach<T>(id: string, path: string, read: (instance: string) => Promise<T>): Promise<T> {
+  /**
+   * Calls `read` with the API path of an instance through which `path` is accessible: the node itself, or a temporary
+   * reader instance if the path is in a volume of a stopped node.
+   */
+  async #withReadableInstance<T>(id: string, path: string, read: (instance: string) => Promise<T>): Promise<T> {
     const instance = await findInstance(this.api, id);
     if (instance === null) throw new LabError('engine/not-found', 'There is no such node.');
     const mounts = Object.values(instance.expanded_devices ?? {}).flatMap((device) => device['path'] ?? []);
-    const isInVolume = [...mounts, ...volumePaths(instance)].some((at) => path.startsWith(`${at}/`));
+    const isInVolume = [...mounts, ...volumePaths(instance)].some((mountPoint) => path.startsWith(`${mountPoint}/`));
     if (isInVolume && instance.status === 'Stopped') return this.#readInVolume(instance, isMachine(id), read);
-    if (isMachine(id) && instance.status !== 'Running') throw noAgent();
+    if (isMachine(id) && instance.status !== 'Running') throw createNoAgentError();
     return read(instancePath(id));
   }
 
   async #write(id: string, { path, content, mode }: NewFile): Promise<void> {
     const send = async () => {
-      // Incus keeps the mode of a file that it overwrites.
+      // Remove the file first, because Incus keeps the mode of a file that it overwrites.
       await this.#remove(id, path);
       await this.#post(id, path, 'file', mode, Buffer.from(content));
     };
@@ -148,11 +151,11 @@ export class NodeFiles {
     return wholeFile(await this.#readEnd(instance, path, wholeFileLimit), path);
   }
 
-  async #readEnd(instance: string, path: string, most: number): Promise<FileEnd | null> {
-    return (await this.#get(instance, path, (call) => this.api.file(call, most))) ?? null;
+  async #readEnd(instance: string, path: string, maxBytes: number): Promise<FileEnd | null> {
+    return (await this.#get(instance, path, (call) => this.api.file(call, maxBytes))) ?? null;
   }
 
-  /** Undefined if nothing is at that path. */
+  /** Requests a path from the file API. Returns undefined if the path does not exist. */
   async #get<T>(instance: string, path: string, send: (call: IncusCall) => Promise<T>): Promise<T | undefined> {
     const call = {
       method: 'GET',
@@ -169,8 +172,8 @@ export class NodeFiles {
   }
 
   /**
-   * Incus only reads the root disk of a stopped instance. So this starts another one with the same volumes, which does
-   * nothing, and removes it.
+   * Reads from a volume of a stopped node. Incus can only read the root disk of a stopped instance, so this starts an
+   * idle temporary instance with the same volumes, and removes it afterwards.
    */
   async #readInVolume<T>(
     instance: InstanceAnswer,
@@ -181,7 +184,7 @@ export class NodeFiles {
     const tag = recordOf(instance)?.facts['image'] ?? '';
     await this.images.find(tag, isVirtual);
     const name = `reader-${randomBytes(6).toString('hex')}`;
-    const own = `/instances/${name}`;
+    const readerPath = `/instances/${name}`;
     const what = 'read a volume of the node';
     const disks = Object.entries(instance.expanded_devices ?? {}).filter(([, { type }]) => type === 'disk');
     await api.operation({
@@ -203,11 +206,11 @@ export class NodeFiles {
       },
     });
     try {
-      await api.operation({ method: 'PUT', path: `${own}/state`, body: { action: 'start' }, what });
-      return await read(own);
+      await api.operation({ method: 'PUT', path: `${readerPath}/state`, body: { action: 'start' }, what });
+      return await read(readerPath);
     } finally {
-      // It is deleted when it stops.
-      const stop = { method: 'PUT', path: `${own}/state`, body: { action: 'stop', force: true }, what } as const;
+      // The instance is ephemeral, so stopping it deletes it.
+      const stop = { method: 'PUT', path: `${readerPath}/state`, body: { action: 'stop', force: true }, what } as const;
       await ignoreMissing(api.operation(stop));
     }
   }

@@ -7,29 +7,32 @@ import { listHosts, type ClusterHost } from './hosts.ts';
 import type { IncusApi } from './api.ts';
 
 /** Part of `Server` of Incus (shared/api/server.go). */
-interface ServerAnswer {
+interface ServerResponse {
   /** `trusted` or `untrusted`. */
   readonly auth: string;
   readonly api_version: string;
   readonly environment?: { readonly server_version?: string };
 }
 
-/** Milliseconds for each request. */
-const timeout = 6000;
+/** The timeout of each request. */
+const timeoutMs = 6000;
 
-/** Each lack is also a note of the health. */
+/**
+ * What a health check learns about an Incus cluster. Each unsupported feature in `lacks` is also a note in `health`.
+ */
 export interface ClusterFacts {
   readonly health: EngineHealth;
   readonly lacks: readonly Lack[];
 }
 
 /**
- * Whether labs can run in the project, and what an administrator has to change for that.
+ * Checks whether labs can run in the cluster's project, and what an administrator would have to change. Also sets
+ * `api.timeoutFactor` from the project's `user.time-factor`.
  * @throws LabError 'engine/*'
  */
 export async function readHealth(api: IncusApi): Promise<ClusterFacts> {
   const what = 'read the version of Incus';
-  const server = await api.json<ServerAnswer>({ method: 'GET', path: '', timeout, what });
+  const server = await api.json<ServerResponse>({ method: 'GET', path: '', timeout: timeoutMs, what });
   if (server.auth !== 'trusted')
     throw new LabError('engine/denied', 'The Incus cluster does not know the certificate of this computer any more.', {
       fix: 'Remove the remote, and add it again with a new token.',
@@ -39,14 +42,14 @@ export async function readHealth(api: IncusApi): Promise<ClusterFacts> {
     api.json<{ readonly config: Readonly<Record<string, string>> }>({
       method: 'GET',
       path: `/projects/${encodeURIComponent(api.project)}`,
-      timeout,
+      timeout: timeoutMs,
       what: 'read the project',
     }),
   ]);
   api.timeoutFactor = Math.min(Math.max(Number(project.config['user.time-factor']) || 1, 1), 20);
   const online = hosts.filter(({ isOnline }) => isOnline);
   const version = server.environment?.server_version ?? null;
-  const lacks = [...hostLacks(hosts), ...projectLacks(api.project, project.config)];
+  const lacks = [...checkHosts(hosts), ...checkProject(api.project, project.config)];
   const health: EngineHealth = {
     state: 'ready',
     engine: 'incus',
@@ -62,20 +65,20 @@ export async function readHealth(api: IncusApi): Promise<ClusterFacts> {
   return { health, lacks };
 }
 
-/** New nodes go to the other hosts. */
-function hostLacks(hosts: readonly ClusterHost[]): readonly Lack[] {
-  const away = hosts.filter(({ isOnline }) => !isOnline);
-  if (away.length === 0) return [];
-  const message = `${listed(away.map(({ name }) => name))} ${plural(away.length, 'does', 'do')} not respond.`;
-  const abilities = away.length === hosts.length ? (['nodes'] as const) : [];
-  return [{ abilities, message, why: away.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
+/** Reports offline hosts. New nodes go to the other hosts, so creating nodes is only unsupported if all are offline. */
+function checkHosts(hosts: readonly ClusterHost[]): readonly Lack[] {
+  const offline = hosts.filter(({ isOnline }) => !isOnline);
+  if (offline.length === 0) return [];
+  const message = `${listed(offline.map(({ name }) => name))} ${plural(offline.length, 'does', 'do')} not respond.`;
+  const abilities = offline.length === hosts.length ? (['nodes'] as const) : [];
+  return [{ abilities, message, why: offline.map((host) => `${host.name}: ${host.message}`).join('\n'), fix: '' }];
 }
 
-/** What is missing in the configuration of the project. */
-function projectLacks(project: string, config: Readonly<Record<string, string>>): readonly Lack[] {
+/** Reports settings that the project's configuration lacks. */
+function checkProject(project: string, config: Readonly<Record<string, string>>): readonly Lack[] {
   const bridges = (config['restricted.networks.access'] ?? '').split(',').filter((name) => name.trim() !== '');
   const isRestricted = config['restricted'] === 'true';
-  const set = (key: string, value: string) => `incus project set ${project} ${key}=${value}`;
+  const formatSetCommand = (key: string, value: string) => `incus project set ${project} ${key}=${value}`;
   return [
     ...(bridges.length > 0
       ? []
@@ -84,7 +87,7 @@ function projectLacks(project: string, config: Readonly<Record<string, string>>)
             abilities: ['networks' as const],
             message: `The project ${project} has no networks for labs.`,
             why: 'Each network of a lab needs one that spans all hosts. An administrator of the cluster makes them.',
-            fix: set('restricted.networks.access', 'NETWORK,NETWORK'),
+            fix: formatSetCommand('restricted.networks.access', 'NETWORK,NETWORK'),
           },
         ]),
     ...(!isRestricted || config['restricted.cluster.target'] === 'allow'
@@ -94,7 +97,7 @@ function projectLacks(project: string, config: Readonly<Record<string, string>>)
             abilities: ['nodes' as const],
             message: `In the project ${project}, Quorate cannot choose the hosts of nodes.`,
             why: 'Without this, all nodes of a lab could be on one host. An administrator of the cluster can allow it.',
-            fix: set('restricted.cluster.target', 'allow'),
+            fix: formatSetCommand('restricted.cluster.target', 'allow'),
           },
         ]),
   ];

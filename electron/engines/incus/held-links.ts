@@ -5,36 +5,42 @@ import { readStoredLinks } from '../link-program.ts';
 import type { IncusApi } from './api.ts';
 import { createRecord, findRecord, removeRecord, setFacts, type ObjectRecord } from './records.ts';
 
-/** The faults that the program in a node applies, or that wait until the node runs. */
+/**
+ * The link faults that the `quorate-links` program in an Incus node applies, or that are pending until the node runs.
+ */
 export interface Held {
-  /** Including those that have ended since. */
+  /** The recorded faults, including those that have expired. */
   readonly links: readonly LabLink[];
-  /** Tag of the image `net`. */
+  /** The tag of the image `net`, which provides the program. */
   readonly image: string;
 }
 
-type Holder = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
+type FaultedNode = Pick<FoundNode, 'id' | 'name' | 'lab' | 'state' | 'since'>;
 
 /**
- * It is apart from the record of the node, because Incus passes a change of that one to the node's host, which can be
- * away.
+ * Returns the name of the record (an Incus profile) that stores a node's faults. It is separate from the node's own
+ * record, because Incus propagates changes of that one to the node's host, which may be offline.
  */
-const recordName = ({ name }: Pick<Holder, 'name'>): string => `${name}-links`;
+const getRecordName = ({ name }: Pick<FaultedNode, 'name'>): string => `${name}-links`;
 
-/** The program ends with its node. So if that was restarted by hand, the faults in its record are over. */
-export function heldBy(node: Holder, records: readonly ObjectRecord[]): Held | null {
-  const { facts } = records.find(({ kind, name }) => kind === 'links' && name === recordName(node)) ?? {};
+/**
+ * Reads a node's faults from its record, or returns null if it has none. `quorate-links` exits with its node, so the
+ * record is stale, and ignored, if the node has since been restarted outside Quorate.
+ */
+export function heldBy(node: FaultedNode, records: readonly ObjectRecord[]): Held | null {
+  const { facts } = records.find(({ kind, name }) => kind === 'links' && name === getRecordName(node)) ?? {};
   const links = readStoredLinks(facts?.['links']);
   if (facts === undefined || links === null || facts['id'] !== node.id) return null;
-  const isOver = node.state === 'running' && facts['since'] !== String(node.since);
-  return isOver ? null : { links, image: facts['image'] ?? '' };
+  const wasRestarted = node.state === 'running' && facts['since'] !== String(node.since);
+  return wasRestarted ? null : { links, image: facts['image'] ?? '' };
 }
 
 /**
- * Writes the record of a node. It stays while the node is paused without faults, since its program still has to end.
+ * Stores a node's faults in its record, or removes the record if there are none. A paused node keeps an empty record,
+ * because its `quorate-links` still has to be stopped when it resumes.
  */
-export async function keepHeld(api: IncusApi, node: Holder, { links, image }: Held): Promise<void> {
-  const name = recordName(node);
+export async function keepHeld(api: IncusApi, node: FaultedNode, { links, image }: Held): Promise<void> {
+  const name = getRecordName(node);
   if (links.length === 0 && node.state !== 'paused') return removeRecord(api, name);
   const since = node.state === 'running' ? { since: String(node.since) } : {};
   const facts = { id: node.id, links: JSON.stringify(links), image, ...since };
@@ -42,5 +48,6 @@ export async function keepHeld(api: IncusApi, node: Holder, { links, image }: He
   return createRecord(api, { name, kind: 'links', facts, labels: { [label.lab]: node.lab } });
 }
 
-export const forgetHeld = (api: IncusApi, node: Pick<Holder, 'name'>): Promise<void> =>
-  removeRecord(api, recordName(node));
+/** Removes the record of a node's faults. */
+export const forgetHeld = (api: IncusApi, node: Pick<FaultedNode, 'name'>): Promise<void> =>
+  removeRecord(api, getRecordName(node));

@@ -2,28 +2,31 @@ import { LabError } from '../../../shared/errors.ts';
 import { listHosts } from './hosts.ts';
 import type { IncusApi } from './api.ts';
 
-/** Milliseconds between two looks at the hosts. Incus has no event for a host that is lost. */
-const defaultInterval = 5000;
+/** The interval between polls of the hosts. Incus has no event for a host going offline. */
+const defaultIntervalMs = 5000;
 
 type Listener = (host: string, isOnline: boolean) => void;
 
-/** Tells when hosts are lost and when they are back, while somebody follows this. */
+/**
+ * Polls the members of an Incus cluster while there are subscribers, and notifies them when a host goes offline or
+ * comes back.
+ */
 export class HostWatch {
   readonly #listeners = new Set<Listener>();
-  readonly #lost: (host: string) => void;
+  readonly #onLost: (host: string) => void;
   #online: ReadonlySet<string> | null = null;
   #timer: NodeJS.Timeout | null = null;
 
-  /** @param onLost called for each host that is lost, before the followers */
+  /** @param onLost called for each host that goes offline, before the subscribers */
   constructor(
     private readonly api: IncusApi,
     onLost: (host: string) => void,
-    private readonly interval = defaultInterval,
+    private readonly interval = defaultIntervalMs,
   ) {
-    this.#lost = onLost;
+    this.#onLost = onLost;
   }
 
-  /** Returns a function that ends this. */
+  /** Subscribes to changes of the hosts. Returns a function that unsubscribes. */
   follow(listener: Listener): () => void {
     this.#listeners.add(listener);
     this.#timer ??= this.#schedule();
@@ -36,25 +39,26 @@ export class HostWatch {
   }
 
   #schedule(): NodeJS.Timeout {
-    return setTimeout(() => void this.#look(), this.#online === null ? 0 : this.interval).unref();
+    return setTimeout(() => void this.#poll(), this.#online === null ? 0 : this.interval).unref();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     try {
       const hosts = await listHosts(this.api);
-      const now = new Set(hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name));
-      const before = this.#online ?? now;
-      this.#online = now;
-      for (const { name } of hosts) if (before.has(name) !== now.has(name)) this.#tell(name, now.has(name));
+      const online = new Set(hosts.filter(({ isOnline }) => isOnline).map(({ name }) => name));
+      const previouslyOnline = this.#online ?? online;
+      this.#online = online;
+      for (const { name } of hosts)
+        if (previouslyOnline.has(name) !== online.has(name)) this.#notify(name, online.has(name));
     } catch (error) {
-      // If no host responds, the stream of events ends.
+      // A failed poll is ignored: if no host responds, the event stream closes, which reports the outage.
       if (!(error instanceof LabError)) throw error;
     }
     if (this.#timer !== null) this.#timer = this.#schedule();
   }
 
-  #tell(host: string, isOnline: boolean): void {
-    if (!isOnline) this.#lost(host);
+  #notify(host: string, isOnline: boolean): void {
+    if (!isOnline) this.#onLost(host);
     for (const listener of [...this.#listeners]) listener(host, isOnline);
   }
 }

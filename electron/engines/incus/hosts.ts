@@ -2,18 +2,18 @@ import { compareNames } from '../../../shared/text/name-order.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { IncusApi } from './api.ts';
 
-/** A member of the cluster. */
+/** A member of an Incus cluster, on which nodes can run. */
 export interface ClusterHost {
   readonly name: string;
   readonly isOnline: boolean;
-  /** Of its API, e.g. `10.0.0.11:8443`. */
+  /** The address of its API, e.g. `10.0.0.11:8443`. */
   readonly address: string;
   /** Why it is not online, e.g. `No heartbeat for 25s`. */
   readonly message: string;
 }
 
 /** Part of `ClusterMember` of Incus (shared/api/cluster.go). */
-interface MemberAnswer {
+interface MemberResponse {
   readonly server_name: string;
   readonly url: string;
   /** `Online`, `Offline`, `Evacuated`, `Blocked`. */
@@ -22,12 +22,12 @@ interface MemberAnswer {
 }
 
 /**
- * The members of the cluster, sorted by name. A member that is lost is offline after `cluster.offline_threshold`, 20 s
- * by default.
+ * Lists the cluster's members, sorted by name, and adds their addresses to the client's failover list. A lost member is
+ * reported offline only after `cluster.offline_threshold`, 20 s by default.
  */
 export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> {
   const call = { method: 'GET', path: '/cluster/members', query: { recursion: 1 }, timeout: 10_000 } as const;
-  const members = await api.json<readonly MemberAnswer[]>({ ...call, what: 'list the hosts' });
+  const members = await api.json<readonly MemberResponse[]>({ ...call, what: 'list the hosts' });
   const hosts = members.map(({ server_name: name, url, status, message }) => ({
     name,
     message,
@@ -38,7 +38,7 @@ export async function listHosts(api: IncusApi): Promise<readonly ClusterHost[]> 
   return hosts.toSorted((a, b) => compareNames(a.name, b.name));
 }
 
-/** The error for a call about a node whose host does not respond. */
+/** Creates the error for a call about a node whose host is unresponsive. */
 export const hostAway = (host: string, node: string): LabError =>
   new LabError('engine/unreachable', `${host}, the host of ${node}, does not respond.`, {
     fix: `Repeat this when ${host} is back.`,

@@ -17,18 +17,24 @@ interface ImageConfig {
   readonly WorkingDir?: string;
 }
 
-/** The variables of an image. Incus sets the same PATH as container engines do by default. */
-function imageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<string, string>> {
+/**
+ * Returns the environment variables of an image, except PATH: Incus sets the same default PATH as container engines.
+ */
+function getImageEnvironment({ Env: variables }: ImageConfig): Readonly<Record<string, string>> {
   const entries = (variables ?? []).map((one) => [one.slice(0, one.indexOf('=')), one.slice(one.indexOf('=') + 1)]);
   return Object.fromEntries(entries.filter(([name]) => name !== 'PATH')) as Record<string, string>;
 }
 
-/** Two blocks of zeros end a tar. */
-const endOfTar = 1024;
+/** The size of the two zero blocks that end a tar archive. */
+const tarTrailerBytes = 1024;
 
+/** The path of the Perl program that runs as `/sbin/init` in Incus nodes. */
 export const initProgram = join(packageRoot, 'resources', 'node-programs', 'init.pl');
 
-/** A tar with what a node needs beside the files of the container image. `/sbin` is a link to `/usr/sbin` in Debian. */
+/**
+ * Packs the files that an Incus node needs in addition to the container image: the init program, and the command that
+ * it is to run. In Debian, `/sbin` is a link to `/usr/sbin`.
+ */
 export async function initFiles(config: ImageConfig): Promise<Buffer> {
   const program = [...(config.Entrypoint ?? []), ...(config.Cmd ?? [])];
   const fields = [config.User ?? '', config.WorkingDir || '/', ...program];
@@ -46,32 +52,35 @@ export async function initFiles(config: ImageConfig): Promise<Buffer> {
   ]);
 }
 
-/** Properties of an image in Incus, beside those that are shown to people. */
+/** The properties that Quorate stores on an image in Incus, apart from its description. */
 export interface ImageProperties {
   /** E.g. `quorate/ovn:3f2a9c81`. */
   readonly tag: string;
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** @throws LabError 'image/unavailable' */
+/** Opens an image in the local container engine for export. @throws LabError 'image/unavailable' */
 export async function filesOf(containers: EngineImages, tag: string): Promise<ImageFiles> {
   const files = await containers.files?.(tag);
   if (files === undefined) throw new LabError('image/unavailable', `There is no container engine with ${tag}.`);
   return files;
 }
 
-/** The body of a request that creates an image. */
+/** The multipart body of a request that creates an image in Incus. */
 export interface Upload {
   readonly content: Readable;
   readonly headers: Readonly<Record<string, string>>;
-  /** Ends the export from the container engine, which would wait for ever after a failed request. */
+  /** Stops the export from the container engine, which would otherwise block forever after a failed request. */
   close(): Promise<void>;
 }
 
-/** A container image as an image for containers of Incus. */
+/**
+ * Converts a container image into the upload of an Incus container image, by prepending the init files to its root file
+ * system.
+ */
 export function packImage(tag: string, files: ImageFiles, signal: AbortSignal): Promise<Upload> {
   const write = async (target: NodeJS.WritableStream) => {
-    target.write((await initFiles(files.config)).subarray(0, -endOfTar));
+    target.write((await initFiles(files.config)).subarray(0, -tarTrailerBytes));
     await files.writeTo(target, signal);
   };
   return packUpload({ tag, architecture: files.architecture, config: files.config, field: 'rootfs', write });
@@ -86,21 +95,24 @@ interface UploadedImage {
   readonly field: 'rootfs' | 'rootfs.img';
   readonly write: (target: NodeJS.WritableStream) => Promise<void>;
   readonly properties?: Readonly<Record<string, string>>;
-  /** A file that Incus writes at each start. */
+  /** A template file that Incus renders into the instance at each start. */
   readonly template?: { readonly path: string; readonly name: string; readonly text: string };
 }
 
-/** A tar of metadata, then the files (doc/reference/image_format.md, "Split tarballs"). */
+/**
+ * Builds an image upload: a tar of metadata, followed by the root file system or disk (doc/reference/image_format.md,
+ * "Split tarballs").
+ */
 export async function packUpload(image: UploadedImage): Promise<Upload> {
   const { tag, architecture, config, field, write, properties, template } = image;
-  // JSON is also YAML.
+  // Incus expects YAML, of which JSON is a subset.
   const metadata = JSON.stringify({
     architecture: incusArchitecture(architecture),
     creation_date: Math.floor(Date.now() / 1000),
     properties: {
       description: `Node image ${tag}`,
       'quorate.tag': tag,
-      'quorate.environment': JSON.stringify(imageEnvironment(config)),
+      'quorate.environment': JSON.stringify(getImageEnvironment(config)),
       ...properties,
     },
     templates: template && { [template.path]: { when: ['start'], template: template.name } },
@@ -116,7 +128,7 @@ export async function packUpload(image: UploadedImage): Promise<Upload> {
   for (const piece of head) content.write(piece);
   const exported = new PassThrough();
   exported.on('end', () => content.end(`\r\n--${boundary}--\r\n`)).pipe(content, { end: false });
-  // Whoever reads it gets the error (`errored`), maybe only later.
+  // The reader gets the error through `errored`, possibly only later, so it must not be thrown as unhandled.
   content.on('error', () => undefined);
   const written = write(exported).catch((error: unknown) => void content.destroy(error as Error));
   const close = () => {

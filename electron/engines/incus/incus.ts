@@ -31,38 +31,41 @@ import { ClusterVolumes } from './volumes.ts';
 import type { Lack } from '../specs.ts';
 import { label } from '../labels.ts';
 
-/** Milliseconds for our own commands in a node. */
-const commandTimeout = 10_000;
+/** The timeout of the commands that the engine itself runs in a node. */
+const commandTimeoutMs = 10_000;
 
-/** A script needs an engine that makes networks, so it deploys the same lab on this computer. */
+/**
+ * Exported scripts use Docker, and so deploy the lab on this computer: a script has to create networks, which only an
+ * administrator can do in Incus.
+ */
 const script = dockerLines('docker');
 
 /**
- * The engine whose nodes are instances of an Incus cluster, in one project of it.
- * @param containers the images of the container engine. Calls can fail while it does not respond
+ * Creates the `Engine` whose nodes are instances in one project of an Incus cluster.
+ * @param containers the images of the local container engine. Its calls can fail while that engine is unresponsive
  */
 export function createIncusEngine(remote: Remote, containers: EngineImages): Engine {
   const api = new IncusApi(remote);
-  const place = `incus:${remote.name}`;
+  const targetName = `incus:${remote.name}`;
   const images = new ClusterImages(api, containers);
   const volumes = new ClusterVolumes(api);
   const nodes: ClusterNodes = new ClusterNodes(api, volumes, (id, command) =>
-    exec({ sessions, agents }, id, command, { timeout: commandTimeout * api.timeoutFactor }),
+    exec({ sessions, agents }, id, command, { timeout: commandTimeoutMs * api.timeoutFactor }),
   );
-  const maker = new NodeMaker(api, images, volumes);
+  const creator = new NodeMaker(api, images, volumes);
   const files = new NodeFiles(api, images);
   const usage = new ClusterUsage(api);
   const sessions: IncusSessions = new IncusSessions(api, (id) => nodes.look(id));
   const agents = new NodeAgents(sessions);
-  const look = (id: string) => sessions.look(id);
+  const inspectNode = (id: string) => sessions.look(id);
   const hosts = new HostWatch(api, (host) => sessions.drop(host));
   const listLab = async (lab?: string) => {
-    const found = await list(api, place, lab);
-    for (const node of found.nodes) sessions.remember(node);
-    return found;
+    const resources = await list(api, targetName, lab);
+    for (const node of resources.nodes) sessions.remember(node);
+    return resources;
   };
 
-  /** Nodes that run, or may run, with each of their networks. */
+  /** Lists each pair of node and attached network, for the nodes of a lab that run or may be running. */
   const attachedNodes = async (lab: string) =>
     (await listLab(lab)).nodes
       .filter(({ state }) => state === 'running' || state === 'paused' || state === 'unreachable')
@@ -89,9 +92,9 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
       } as const;
     },
     health: async () => {
-      const found = await checkHealth(api, place);
-      lacks = found.lacks;
-      return found.health;
+      const facts = await checkHealth(api, targetName);
+      lacks = facts.lacks;
+      return facts.health;
     },
 
     images,
@@ -104,7 +107,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     links,
     sidecars: tools,
     nodes: {
-      create: (spec, signal) => maker.create(spec, signal),
+      create: (spec, signal) => creator.create(spec, signal),
       start: (id, onCommand) => links.wake(id, () => nodes.start(id).then(() => sessions.booted(id)), onCommand),
       stop: (id, graceSeconds) => nodes.stop(id, graceSeconds),
       kill: (id) => nodes.kill(id),
@@ -117,24 +120,24 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
     },
     volumes: {
       list: async (lab) => {
-        const own = (await volumes.list()).filter(({ labels }) => labels[label.lab] === lab);
-        return own.map(({ name }) => name).toSorted(compareNames);
+        const labVolumes = (await volumes.list()).filter(({ labels }) => labels[label.lab] === lab);
+        return labVolumes.map(({ name }) => name).toSorted(compareNames);
       },
       remove: (name) => volumes.remove(name),
     },
     snapshots: new ClusterSnapshots(api, volumes, images),
 
     ...access,
-    copyInto: (id, written) => files.write(id, written),
+    copyInto: (id, newFiles) => files.write(id, newFiles),
     copyLargeInto: () => Promise.resolve(false),
     copyFrom: (id, path) => files.read(id, path),
-    copyEndFrom: (id, path, most) => files.readEnd(id, path, most),
+    copyEndFrom: (id, path, maxBytes) => files.readEnd(id, path, maxBytes),
     namesIn: (id, path) => files.namesIn(id, path),
     copyFolderFrom: (id, path) => files.readFolder(id, path),
 
     list: listLab,
-    look,
-    events: (onEvent, onEnd, signal) => followEvents({ api, hosts, look }, onEvent, onEnd, signal),
+    look: inspectNode,
+    events: (onEvent, onEnd, signal) => followEvents({ api, hosts, look: inspectNode }, onEvent, onEnd, signal),
     stats: (id) => usage.read(id),
     close: () => {
       agents.close();
@@ -143,7 +146,7 @@ export function createIncusEngine(remote: Remote, containers: EngineImages): Eng
   };
 }
 
-/** Asks a cluster that is not in use. */
+/** Checks the health of a remote through a temporary connection, without creating an engine. */
 export function remoteHealth(remote: Remote): Promise<EngineHealth> {
   const api = new IncusApi(remote);
   return checkHealth(api, `incus:${remote.name}`)
@@ -151,7 +154,7 @@ export function remoteHealth(remote: Remote): Promise<EngineHealth> {
     .finally(() => api.close());
 }
 
-async function checkHealth(api: IncusApi, place: string): Promise<ClusterFacts> {
+async function checkHealth(api: IncusApi, targetName: string): Promise<ClusterFacts> {
   try {
     return await readHealth(api);
   } catch (error) {
@@ -160,7 +163,7 @@ async function checkHealth(api: IncusApi, place: string): Promise<ClusterFacts> 
     const health: EngineHealth = {
       ...unknown,
       state: error.code === 'engine/denied' ? 'denied' : 'stopped',
-      tried: [`${place}: ${error.detail ?? error.message}`],
+      tried: [`${targetName}: ${error.detail ?? error.message}`],
       message: error.message,
       fix: '',
     };

@@ -3,34 +3,43 @@ import type { NodeSpec } from '../specs.ts';
 import { hostsWithoutDns } from '../node-names.ts';
 import { agentDrive, machineConfig, volumeDevice } from './machines.ts';
 
-type Values = Readonly<Record<string, string>>;
+type StringMap = Readonly<Record<string, string>>;
 
-/** A network of a node. */
+/** A node's attachment to a lab network. */
 export interface Attachment {
   readonly name: string;
   readonly address: string;
   readonly bridge: string;
-  /** Length of its subnet's prefix. */
+  /** The prefix length of the network's subnet. */
   readonly prefix: string;
-  /** Only for virtual machines: containers get it from Incus. */
+  /** Only set for virtual machines; containers get their MTU from Incus. */
   readonly mtu?: number;
 }
 
+/** Returns the Incus instance type of a node. */
 export const instanceType = (isMachine: boolean): string => (isMachine ? 'virtual-machine' : 'container');
 
-/** A machine ignores the name, and finds its interfaces by their hardware addresses. */
-export function nic({ bridge, address }: Pick<Attachment, 'bridge' | 'address'>, index: number): Values {
+/**
+ * Builds the NIC device for an attachment. A virtual machine ignores `name`, and finds its interfaces by their MAC
+ * addresses.
+ */
+export function nic({ bridge, address }: Pick<Attachment, 'bridge' | 'address'>, index: number): StringMap {
   return { type: 'nic', network: bridge, name: `eth${index}`, hwaddr: macOf(address) };
 }
 
 /**
- * The instance of a node (`InstancesPost`, shared/api/instance.go), without its source. Its labels are in its record,
- * which is its only profile.
- * @param variables of its image
+ * Builds the request body that creates a node's instance (`InstancesPost`, shared/api/instance.go), without its
+ * `source`. The node's labels are not in it: they are in its record, which is the instance's only profile.
+ * @param variables the environment variables of the node's image
  */
-export function instanceBody(spec: NodeSpec, networks: readonly Attachment[], pool: string, variables: Values): object {
+export function instanceBody(
+  spec: NodeSpec,
+  networks: readonly Attachment[],
+  pool: string,
+  variables: StringMap,
+): object {
   const { name, volumes = [], vm: isMachine = false } = spec;
-  const environment = { ...variables, ...spec.environment, ...ownVariables(spec, networks) };
+  const environment = { ...variables, ...spec.environment, ...buildInitVariables(spec, networks) };
   const disks = volumes.map(({ name: source, path }, index) =>
     isMachine ? [volumeDevice(index), { type: 'disk', pool, source }] : [source, { type: 'disk', pool, source, path }],
   );
@@ -47,24 +56,30 @@ export function instanceBody(spec: NodeSpec, networks: readonly Attachment[], po
     },
     config: {
       ...Object.fromEntries(Object.entries(environment).map(([key, value]) => [`environment.${key}`, value])),
-      ...(isMachine ? machineConfig(spec.memoryMiB, environment, paths) : containerConfig(spec)),
+      ...(isMachine ? machineConfig(spec.memoryMiB, environment, paths) : buildContainerConfig(spec)),
     },
   };
 }
 
-/** Containers are unprivileged, so root has all capabilities there, but none outside. */
-function containerConfig({ memoryMiB, pids, needs }: NodeSpec): Values {
+/**
+ * Builds the settings of a container. No capabilities are listed: containers are unprivileged, so root has all
+ * capabilities inside and none outside.
+ */
+function buildContainerConfig({ memoryMiB, pids, needs }: NodeSpec): StringMap {
   return {
     'limits.memory': `${memoryMiB}MiB`,
     'limits.processes': String(pids),
-    // The same as with Docker, see `limit` in `docker/needs.ts`.
+    // The same limit as on Docker; see `buildUlimit` in `docker/needs.ts`.
     'limits.kernel.nofile': '4096',
     ...(needs.includes('containers') || needs.includes('namespaces') ? { 'security.nesting': 'true' } : {}),
   };
 }
 
-/** For `resources/node-programs/init.pl` and `resources/incus-vm/interfaces`. */
-function ownVariables(spec: NodeSpec, networks: readonly Attachment[]): Values {
+/**
+ * Builds the environment variables from which `resources/node-programs/init.pl` and `resources/incus-vm/interfaces` set
+ * up the node's host name and network.
+ */
+function buildInitVariables(spec: NodeSpec, networks: readonly Attachment[]): StringMap {
   const cards = networks.map(({ address, mtu }, index) => `eth${index},${macOf(address)},${mtu}`);
   return {
     QUORATE_NODE: spec.hostname ?? spec.node,

@@ -7,7 +7,10 @@ import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { ignoreMissing, type ObjectRecord } from './records.ts';
 
-/** Part of `Instance` of Incus (shared/api/instance.go). Has no configuration while its host does not respond. */
+/**
+ * Part of `Instance` of Incus (shared/api/instance.go). The configuration is absent while the instance's host is
+ * unresponsive.
+ */
 export interface InstanceAnswer {
   readonly name: string;
   /** `Running`, `Frozen`, `Stopped`, `Error`. */
@@ -20,34 +23,46 @@ export interface InstanceAnswer {
   readonly expanded_devices?: Readonly<Record<string, Readonly<Record<string, string>>>> | null;
 }
 
-/** Milliseconds. A host that was just lost still counts as online, and requests to it hang. */
-const lookTimeout = 4000;
+/**
+ * The timeout for inspecting an instance. It is short because a host that was just lost still counts as online, and
+ * requests to it hang.
+ */
+const inspectTimeoutMs = 4000;
 
 /**
- * Ids of nodes are `<name of the instance>.<random part>`, so that a new node with the name of an old one has another
- * id. Those of virtual machines end with `.vm`.
+ * Generates a node id, `<instance name>.<random part>`, so that a node recreated under the same name gets a different
+ * id. The ids of virtual machines end with `.vm`.
  */
 export const newId = ({ name, vm }: NodeSpec): string => `${name}.${randomBytes(4).toString('hex')}${vm ? '.vm' : ''}`;
 
+/** Checks whether a node id belongs to a virtual machine. */
 export const isMachine = (id: string): boolean => id.endsWith('.vm');
 
+/** Returns the instance name in a node id. */
 export const nameOf = (id: string): string => id.replace(/\..*$/, '');
 
+/** Returns the API path of a node's instance. */
 export const instancePath = (id: string): string => `/instances/${encodeURIComponent(nameOf(id))}`;
 
-/** Null if there is no such instance. @throws LabError 'engine/unreachable' if its host does not respond */
+/**
+ * Fetches a node's instance, or returns null if there is none.
+ * @throws LabError 'engine/unreachable' if its host is unresponsive
+ */
 export function findInstance(api: IncusApi, id: string): Promise<InstanceAnswer | null> {
-  const call = { method: 'GET', path: instancePath(id), timeout: lookTimeout, what: 'look at the node' } as const;
+  const call = { method: 'GET', path: instancePath(id), timeout: inspectTimeoutMs, what: 'look at the node' } as const;
   return ignoreMissing(api.json<InstanceAnswer>(call));
 }
 
-/** @param instance null while its host does not respond */
+/**
+ * Combines a node's record and its Incus instance into a `FoundNode`.
+ * @param instance null while its host is unresponsive
+ */
 export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null, timeoutFactor: number): FoundNode {
   const { name, facts, labels } = record;
   const isKnown = instance !== null && instance.status !== 'Error';
   const startedAt = Date.parse(instance?.last_used_at ?? '');
   const hasRun = startedAt > 0;
-  const now = isKnown ? stateOf(instance.status, hasRun) : 'unreachable';
+  const instanceState = isKnown ? toNodeState(instance.status, hasRun) : 'unreachable';
   const addresses = readAddresses(labels);
   const devices = isKnown ? instance.expanded_devices : undefined;
   return {
@@ -55,12 +70,12 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
     name,
     lab: labels[label.lab] ?? '',
     node: labels[label.node] ?? name,
-    // This node was stopped when its snapshot was taken, and so is restored as stopped, though the new instance never
-    // ran.
-    state: now === 'created' && labels[label.idle] !== undefined ? 'stopped' : now,
-    since: now === 'running' ? startedAt : now === 'created' ? Number(facts['createdAt']) : null,
-    ...(now === 'stopped' && { lastStartedAt: startedAt }),
-    // Incus does not keep how the first process ended.
+    // A node that was stopped when its snapshot was taken is reported as stopped after a restore, although its new
+    // instance has never run.
+    state: instanceState === 'created' && labels[label.idle] !== undefined ? 'stopped' : instanceState,
+    since: instanceState === 'running' ? startedAt : instanceState === 'created' ? Number(facts['createdAt']) : null,
+    ...(instanceState === 'stopped' && { lastStartedAt: startedAt }),
+    // Incus does not record the exit code of the init process.
     exitCode: null,
     createdAt: Number(facts['createdAt']),
     memoryMiB: Number(facts['memoryMiB']),
@@ -75,13 +90,13 @@ export function foundNode(record: ObjectRecord, instance: InstanceAnswer | null,
   };
 }
 
-function stateOf(status: string, hasRun: boolean): NodeState {
+function toNodeState(status: string, hasRun: boolean): NodeState {
   if (status === 'Running') return 'running';
   if (status === 'Frozen') return 'paused';
   return hasRun ? 'stopped' : 'created';
 }
 
-/** Addresses by network, in the order of the interfaces. */
+/** Parses a node's addresses by network, in the order of its interfaces. */
 export function readAddresses(labels: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return JSON.parse(labels[label.addresses] ?? '{}') as Record<string, string>;
 }

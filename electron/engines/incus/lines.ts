@@ -8,16 +8,22 @@ import { aliasOf } from './images.ts';
 import { machineMemoryMiB } from './machines.ts';
 import { savedInstance } from './saved-instance.ts';
 
-const line = (...words: readonly string[]): string => shellLine(['incus', ...words]);
+const line = (...args: readonly string[]): string => shellLine(['incus', ...args]);
 
-/** The storage pool of a project, as a word of the shell. */
-const poolWord = '"$(incus profile device get default root pool)"';
+/** A shell expression that expands to the project's storage pool. */
+const poolExpression = '"$(incus profile device get default root pool)"';
 
-/** Gives an instance an interface in a network of a lab. The profile of the network says which bridge it uses. */
+/**
+ * Formats the command that gives an instance an interface in a lab network. The network's profile stores which bridge
+ * it uses.
+ */
 const attachLine = (instance: string, network: string, mac: string): string =>
   `incus config device add ${instance} ${network} nic network="$(incus profile get ${network} user.quorate.bridge)" hwaddr=${mac}`;
 
-/** What a user would type for an Incus cluster. Each object of a lab has a profile, see `records.ts`. */
+/**
+ * Formats the `incus` shell commands that are equivalent to Quorate's API calls, for showing to users. Each object of a
+ * lab is recorded as an Incus profile; see `records.ts`.
+ */
 export const incusLines: EngineLines = {
   actions: {
     start: ['incus start {node}'],
@@ -35,8 +41,8 @@ export const incusLines: EngineLines = {
   copyFile: (from, to, path) => `${line('file', 'pull', from + path, '-')} | ${line('file', 'push', '-', to + path)}`,
   removeNode: (node) => line('delete', '--force', node),
   removeNetwork: (network) => line('profile', 'delete', network),
-  removeVolume: (volume) => `incus storage volume delete ${poolWord} ${volume}`,
-  copyVolume: (from, to) => `incus storage volume copy --volume-only ${poolWord}/${from} ${poolWord}/${to}`,
+  removeVolume: (volume) => `incus storage volume delete ${poolExpression} ${volume}`,
+  copyVolume: (from, to) => `incus storage volume copy --volume-only ${poolExpression}/${from} ${poolExpression}/${to}`,
   saveDisk: ({ name }, snapshot) => line('copy', '--instance-only', name, savedInstance(savedVolume(name, snapshot))),
   record: (change, name) => line('profile', change === 'create' ? 'create' : 'delete', name),
 };
@@ -58,6 +64,8 @@ function createLines({ name, image, memoryMiB, pids, networks, volumes = [], vm 
     line('create', aliasOf(image, vm), name, '--profile', 'default', '--profile', name, ...options),
     ...(vm ? [`incus config device add ${name} agent disk source=agent:config`] : []),
     ...networks.map((network) => attachLine(name, network.name, macOf(network.address))),
-    ...volumes.map((volume) => `incus storage volume create ${poolWord} ${volume.name}${vm ? ' --type block' : ''}`),
+    ...volumes.map(
+      (volume) => `incus storage volume create ${poolExpression} ${volume.name}${vm ? ' --type block' : ''}`,
+    ),
   ];
 }

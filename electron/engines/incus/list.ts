@@ -9,55 +9,65 @@ import { findInstance, foundNode, type InstanceAnswer } from './instance.ts';
 import { listNetworks } from './networks.ts';
 import { isCode, listRecords, type ObjectRecord } from './records.ts';
 
-/** Milliseconds. Incus waits up to 30 s for a host that was just lost. */
-const listTimeout = 4000;
+/** The timeout for listing all instances. It is short because Incus waits up to 30 s for a host that was just lost. */
+const listTimeoutMs = 4000;
 
-/** Nodes in any state and networks, of one lab or of all. If the cluster does not respond, `missing` says so. */
-export async function list(api: IncusApi, place: string, lab?: string): Promise<Found> {
+/**
+ * Lists the nodes, in any state, and the networks of one lab or all labs in an Incus cluster. An unresponsive cluster
+ * is reported in `missing`.
+ */
+export async function list(api: IncusApi, targetName: string, lab?: string): Promise<Found> {
   try {
     const records = (await listRecords(api)).filter(({ labels }) => lab === undefined || labels[label.lab] === lab);
     const nodes = await listNodes(api, records);
-    const held = nodes.map((node) => ({ lab: node.lab, links: heldBy(node, records)?.links ?? [] }));
-    return { nodes, networks: withHeldLinks({ networks: listNetworks(records), nodes }, held), missing: [] };
+    const faults = nodes.map((node) => ({ lab: node.lab, links: heldBy(node, records)?.links ?? [] }));
+    return { nodes, networks: withHeldLinks({ networks: listNetworks(records), nodes }, faults), missing: [] };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    return { nodes: [], networks: [], missing: [`${place}: ${error.message}`] };
+    return { nodes: [], networks: [], missing: [`${targetName}: ${error.message}`] };
   }
 }
 
-/** Nodes on a host that does not respond are unreachable: they exist, and may run. */
+/**
+ * Lists the nodes in `records`. Those on an unresponsive host are reported as unreachable: they exist, and may be
+ * running.
+ */
 async function listNodes(api: IncusApi, records: readonly ObjectRecord[]): Promise<readonly FoundNode[]> {
-  const own = records.filter(({ kind, isUsed }) => kind === 'node' && isUsed);
-  if (own.length === 0) return [];
-  const instances = await allInstances(api, own);
-  return own
+  const nodeRecords = records.filter(({ kind, isUsed }) => kind === 'node' && isUsed);
+  if (nodeRecords.length === 0) return [];
+  const instances = await fetchInstances(api, nodeRecords);
+  return nodeRecords
     .filter(({ name }) => instances.has(name))
     .map((record) => foundNode(record, instances.get(record.name) ?? null, api.timeoutFactor))
     .toSorted((a, b) => compareNames(a.name, b.name));
 }
 
-/** By name. Null if the host does not respond; missing if the instance was removed meanwhile. */
-async function allInstances(
+/**
+ * Fetches the instances, keyed by name. The value is null if an instance's host is unresponsive; an instance that was
+ * removed meanwhile has no entry.
+ */
+async function fetchInstances(
   api: IncusApi,
   records: readonly ObjectRecord[],
 ): Promise<ReadonlyMap<string, InstanceAnswer | null>> {
   const call = { method: 'GET', path: '/instances', query: { recursion: 1 }, what: 'list nodes' } as const;
   try {
-    // Without a filter: with one, Incus leaves out the instances of hosts that are offline.
-    const all = await api.json<readonly InstanceAnswer[]>({ ...call, timeout: listTimeout });
-    return new Map(all.map((one) => [one.name, one]));
+    // No filter is used, because with one Incus omits the instances of offline hosts.
+    const responses = await api.json<readonly InstanceAnswer[]>({ ...call, timeout: listTimeoutMs });
+    return new Map(responses.map((one) => [one.name, one]));
   } catch (error) {
     if (!isCode(error, 'engine/unreachable')) throw error;
-    // One host may be lost, and Incus waits for it. The others respond.
+    // Incus may be waiting for one lost host. Fetch each instance separately, so that those on the other hosts are
+    // still found.
     const instances = new Map<string, InstanceAnswer | null>();
-    const ask = async ({ name }: ObjectRecord) => {
-      const found = await findInstance(api, name).catch((error: unknown) => {
+    const fetchOne = async ({ name }: ObjectRecord) => {
+      const instance = await findInstance(api, name).catch((error: unknown) => {
         if (isCode(error, 'engine/unreachable')) return 'away' as const;
         throw error;
       });
-      if (found !== null) instances.set(name, found === 'away' ? null : found);
+      if (instance !== null) instances.set(name, instance === 'away' ? null : instance);
     };
-    await Promise.all(records.map(ask));
+    await Promise.all(records.map(fetchOne));
     return instances;
   }
 }

@@ -11,16 +11,18 @@ import { packageRoot } from '../../lib/package-root.ts';
 import type { EngineImages, ImageFiles } from '../engine.ts';
 import { filesOf, initFiles, initProgram, packUpload, type Upload } from './image-files.ts';
 
-const sources = () => readContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
+const readDiskContext = () => readContext(join(packageRoot, 'resources', 'incus-vm'), 'incus-vm');
 
-/** Changes with everything that a disk has beside the files of its container image. */
+/**
+ * Returns a hash of everything that a virtual machine's disk contains in addition to the files of its container image.
+ */
 export async function diskVersion(): Promise<string> {
-  return hashContext(await sources(), await readFile(initProgram, 'utf8'));
+  return hashContext(await readDiskContext(), await readFile(initProgram, 'utf8'));
 }
 
 /**
- * Makes a disk that boots of a container image, and passes it to `upload`. The container engine builds it, so this
- * computer needs neither QEMU nor Linux.
+ * Builds a bootable disk from a container image, and passes it to `upload` as an Incus virtual machine image. The build
+ * runs in the container engine, so this computer needs neither QEMU nor Linux.
  * @throws LabError 'image/unavailable' | 'image/build-failed'
  */
 export async function withMachineImage<T>(
@@ -30,14 +32,14 @@ export async function withMachineImage<T>(
   signal: AbortSignal,
 ): Promise<T> {
   const { architecture, config } = await filesOf(containers, tag);
-  const context = await sources();
+  const context = await readDiskContext();
   const files = [...context.files, { path: 'init-files.tar', content: await initFiles(config), mode: 0o644 }];
-  // With such a name, `doctor` finds it as an old image if this process is killed.
-  const built = `quorate/disk:${randomBytes(4).toString('hex')}`;
+  // With a tag in this format, `doctor` reports the temporary image as outdated if this process is killed.
+  const temporaryTag = `quorate/disk:${randomBytes(4).toString('hex')}`;
   try {
     const tar = Readable.from([await packContext({ ...context, files }, tag)]);
-    await containers.build({ tag: built, tar }, onLine, signal);
-    const disk = await filesOf(containers, built);
+    await containers.build({ tag: temporaryTag, tar }, onLine, signal);
+    const disk = await filesOf(containers, temporaryTag);
     return await upload(
       await packUpload({
         tag,
@@ -46,15 +48,17 @@ export async function withMachineImage<T>(
         field: 'rootfs.img',
         write: (target) => writeDisk(disk, target, signal),
         properties: { 'quorate.disk': await diskVersion() },
-        // Incus passes no variables to a machine, but it puts filled templates on the drive of its agent.
+        // Incus passes no environment variables to a virtual machine, but it puts rendered templates on the drive of
+        // its agent.
         template: { path: '/usr/lib/quorate/node', name: 'node.tpl', text: '{{ config_get("user.node", "") }}' },
       }),
     );
   } finally {
-    await containers.remove(built);
+    await containers.remove(temporaryTag);
   }
 }
 
+/** Extracts `disk.qcow2` from the built image and writes it to `target`. */
 async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signal: AbortSignal): Promise<void> {
   const entries = extract();
   const copy = async () => {
@@ -67,7 +71,7 @@ async function writeDisk(files: ImageFiles, target: NodeJS.WritableStream, signa
     }
     if (!isFound) throw new LabError('image/build-failed', 'The build of a disk for virtual machines has made none.');
   };
-  // The image cannot be removed before its export has ended.
+  // Wait for both, because the image cannot be removed before its export has finished.
   await allEnded([files.writeTo(entries, signal), copy()]);
   target.end();
 }

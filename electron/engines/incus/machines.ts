@@ -6,24 +6,27 @@ import type { ClusterHost } from './hosts.ts';
 import type { IncusApi } from './api.ts';
 import type { InstanceAnswer } from './instance.ts';
 
-/** MiB that a machine has in addition to the memory limit of its node: for its kernel and the agent of Incus. */
+/** The memory that a virtual machine gets in addition to its node's limit, for its kernel and the Incus agent. */
 export const machineMemoryMiB = 192;
 
-/** Milliseconds until a machine must have booted, and between two tries to reach its agent. */
-const boot = { timeout: 120_000, pause: 250 };
+/** How long a virtual machine may take to boot, and the delay between attempts to reach its agent. */
+const bootMs = { timeout: 120_000, pause: 250 };
 
-/** Debian's kernel for virtual machines cannot mount the folder with the agent (9p), so it gets a drive. */
+/**
+ * The device that supplies the Incus agent as a drive. Debian's kernel for virtual machines cannot mount the 9p share
+ * that normally holds it.
+ */
 export const agentDrive = { agent: { type: 'disk', source: 'agent:config' } } as const;
 
 /**
- * The device of a volume. The machine finds it by this name in its serial number, which is too short for the volume's
- * own.
+ * Returns the device name of a volume. The virtual machine finds the volume by this name in the disk's serial number,
+ * which is too short for the volume's own name.
  */
 export const volumeDevice = (index: number): string => `volume${index}`;
 
 /**
- * The settings of a virtual machine. `resources/incus-vm/init` reads `user.node`.
- * @param paths where its volumes are mounted
+ * Builds the Incus settings of a virtual machine. `resources/incus-vm/init` reads `user.node` in the guest.
+ * @param paths the mount points of its volumes
  */
 export function machineConfig(
   memoryMiB: number,
@@ -35,7 +38,7 @@ export function machineConfig(
   return {
     'limits.memory': `${memoryMiB + machineMemoryMiB}MiB`,
     'limits.cpu': '1',
-    // Its disk boots by BIOS.
+    // The disk boots through BIOS rather than UEFI.
     'security.csm': 'true',
     'security.secureboot': 'false',
     'user.volumes': JSON.stringify(paths),
@@ -43,12 +46,12 @@ export function machineConfig(
   };
 }
 
-/** Where a machine mounts its volumes. Empty for a container. */
+/** Returns the mount points of a virtual machine's volumes; empty for a container. */
 export const volumePaths = ({ expanded_config: config }: InstanceAnswer): readonly string[] =>
   JSON.parse(config?.['user.volumes'] ?? '[]') as readonly string[];
 
 /**
- * The hosts that respond and can run virtual machines.
+ * Lists the online hosts that can run virtual machines.
  * @throws LabError 'input/invalid' with the field `vm` if there is none
  */
 export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHost[]): Promise<readonly string[]> {
@@ -64,8 +67,8 @@ export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHos
       }),
     ),
   );
-  const able = online.filter((_name, index) => servers[index]?.environment.driver.includes('qemu'));
-  if (able.length > 0) return able;
+  const capable = online.filter((_name, index) => servers[index]?.environment.driver.includes('qemu'));
+  if (capable.length > 0) return capable;
   throw new LabError('input/invalid', `No host of the cluster can run virtual machines (asked: ${listed(online)}).`, {
     field: 'vm',
     fix: 'Use containers, or ask an administrator of the cluster: `incus warning list` says what is missing.',
@@ -73,29 +76,29 @@ export async function hostsForMachines(api: IncusApi, hosts: readonly ClusterHos
 }
 
 /**
- * Repeats a request while its machine boots. Incus counts a machine as running before its agent does.
- * @throws LabError 'engine/refused'
+ * Retries a request while its virtual machine boots: Incus reports a machine as running before its agent is.
+ * @throws LabError 'engine/refused' if the boot times out
  */
 export async function whenBooted<T>(
   { timeoutFactor }: Pick<IncusApi, 'timeoutFactor'>,
-  ask: () => Promise<T>,
+  request: () => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const timeout = boot.timeout * timeoutFactor;
-  const end = Date.now() + timeout;
+  const timeoutMs = bootMs.timeout * timeoutFactor;
+  const deadlineAt = Date.now() + timeoutMs;
   for (;;) {
     try {
-      return await ask();
+      return await request();
     } catch (error) {
       // oxlint-disable-next-line quorate/own-words -- the words of Incus
       if (!(error instanceof LabError) || !/agent isn't currently running/.test(error.message)) throw error;
-      if (Date.now() > end)
-        throw new LabError('engine/refused', `The virtual machine did not boot within ${timeout / 1000} s.`, {
+      if (Date.now() > deadlineAt)
+        throw new LabError('engine/refused', `The virtual machine did not boot within ${timeoutMs / 1000} s.`, {
           detail: error.message,
           fix: 'To see what it printed: `incus console --show-log NAME`',
         });
     }
-    await setTimeout(boot.pause * timeoutFactor);
+    await setTimeout(bootMs.pause * timeoutFactor);
     if (signal?.aborted === true) throw new LabError('cancelled', 'Cancelled.');
   }
 }

@@ -7,13 +7,16 @@ import type { IncusApi } from './api.ts';
 import { readAddresses } from './instance.ts';
 import { createRecord, isCode, listRecords, removeRecord, type ObjectRecord } from './records.ts';
 
-/** Milliseconds after which a claim without a network was left by a killed process. */
-const staleClaim = 60_000;
+/** The age at which a bridge claim without a network is assumed to have been left by a killed process. */
+const staleClaimMs = 60_000;
 
-const claimName = (bridge: string) => `quorate-uses-${bridge}`;
+const getClaimName = (bridge: string) => `quorate-uses-${bridge}`;
 
-/** The bridges that an administrator made for this project: they span all hosts, and nodes have no other network. */
-async function labBridges(api: IncusApi): Promise<readonly string[]> {
+/**
+ * Lists the bridges that an administrator has assigned to this project. They span all hosts, and are the only networks
+ * that nodes can use.
+ */
+async function listProjectBridges(api: IncusApi): Promise<readonly string[]> {
   const { config } = await api.json<{ readonly config: Readonly<Record<string, string>> }>({
     method: 'GET',
     path: `/projects/${encodeURIComponent(api.project)}`,
@@ -24,18 +27,21 @@ async function labBridges(api: IncusApi): Promise<readonly string[]> {
 }
 
 /**
- * Takes a free bridge of the project for a network of a lab. Incus refuses a second profile with the same name, so two
- * processes never take the same bridge, or make two networks with the same name.
+ * Creates a lab network by claiming a free bridge of the project. Claims and networks are stored as Incus profiles,
+ * whose names are unique, so two processes can neither claim the same bridge nor create two networks with the same
+ * name.
  * @throws LabError 'engine/subnet-taken' | 'engine/conflict' | 'engine/refused' if no bridge is free
  */
 export async function createNetwork(api: IncusApi, spec: NetworkSpec, signal: AbortSignal): Promise<FoundNetwork> {
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-  const [records, bridges] = await Promise.all([listRecords(api), labBridges(api)]);
-  const user = records.find(({ facts, kind }) => kind === 'network' && overlaps(spec.subnet, [facts['subnet'] ?? '']));
-  if (user !== undefined && user.name !== spec.name)
+  const [records, bridges] = await Promise.all([listRecords(api), listProjectBridges(api)]);
+  const overlapping = records.find(
+    ({ facts, kind }) => kind === 'network' && overlaps(spec.subnet, [facts['subnet'] ?? '']),
+  );
+  if (overlapping !== undefined && overlapping.name !== spec.name)
     throw new LabError(
       'engine/subnet-taken',
-      `Subnet ${spec.subnet} is already used by ${user.name}. Nothing was created.`,
+      `Subnet ${spec.subnet} is already used by ${overlapping.name}. Nothing was created.`,
     );
   const bridge = await claimBridge(api, spec.name, bridges, records, signal);
   const labels = { [label.lab]: spec.lab, [label.role]: spec.role, ...spec.labels };
@@ -43,12 +49,13 @@ export async function createNetwork(api: IncusApi, spec: NetworkSpec, signal: Ab
     const facts = { subnet: spec.subnet, bridge };
     await createRecord(api, { name: spec.name, kind: 'network', facts, labels }, signal);
   } catch (error) {
-    await removeRecord(api, claimName(bridge));
+    await removeRecord(api, getClaimName(bridge));
     throw error;
   }
   return { id: spec.name, name: spec.name, lab: spec.lab, subnet: spec.subnet, labels };
 }
 
+/** Claims the first bridge that is unclaimed or whose claim is stale, and returns its name. */
 async function claimBridge(
   api: IncusApi,
   network: string,
@@ -57,15 +64,15 @@ async function claimBridge(
   signal: AbortSignal,
 ): Promise<string> {
   for (const bridge of bridges) {
-    const claim = records.find(({ name }) => name === claimName(bridge));
+    const claim = records.find(({ name }) => name === getClaimName(bridge));
     if (claim !== undefined) {
       const isNeeded = records.some(({ kind, name }) => kind === 'network' && name === claim.facts['network']);
-      if (isNeeded || Date.now() - Number(claim.facts['createdAt']) < staleClaim) continue;
+      if (isNeeded || Date.now() - Number(claim.facts['createdAt']) < staleClaimMs) continue;
       await removeRecord(api, claim.name);
     }
     const facts = { network, createdAt: String(Date.now()) };
     try {
-      await createRecord(api, { name: claimName(bridge), kind: 'claim', facts, labels: {} }, signal);
+      await createRecord(api, { name: getClaimName(bridge), kind: 'claim', facts, labels: {} }, signal);
       return bridge;
     } catch (error) {
       if (!isCode(error, 'engine/conflict')) throw error;
@@ -80,7 +87,10 @@ async function claimBridge(
   );
 }
 
-/** @throws LabError 'engine/conflict' while a node that runs, or may run, is connected */
+/**
+ * Removes a lab network and releases its bridge.
+ * @throws LabError 'engine/conflict' while a node that runs, or may be running, is attached
+ */
 export async function removeNetwork(
   api: IncusApi,
   name: string,
@@ -94,8 +104,9 @@ export async function removeNetwork(
   if (users.length > 0)
     throw new LabError('engine/conflict', `Nodes are still attached to the network ${name}: ${users.join(', ')}.`);
   await removeRecord(api, name);
-  await removeRecord(api, claimName(network.facts['bridge'] ?? ''));
-  // What killed processes have left of nodes of this network.
+  await removeRecord(api, getClaimName(network.facts['bridge'] ?? ''));
+  // Also remove leftover records: those of this network's nodes that have no instance, and those of the lab's link
+  // faults.
   const leftovers = records.filter(
     ({ kind, isUsed, labels }) =>
       (kind === 'node' && !isUsed && name in readAddresses(labels)) || (kind === 'links' && labels[label.lab] === lab),
@@ -103,6 +114,7 @@ export async function removeNetwork(
   for (const record of leftovers) await removeRecord(api, record.name);
 }
 
+/** Returns the lab networks among the records, sorted by name. */
 export function listNetworks(records: readonly ObjectRecord[]): readonly FoundNetwork[] {
   return records
     .filter(({ kind }) => kind === 'network')

@@ -7,14 +7,17 @@ import type { Attached, NodeAccess } from '../node-access.ts';
 import type { SidecarSpec } from '../specs.ts';
 import { filesOf } from './image-files.ts';
 
-/** Milliseconds to look for the tools, and to copy them. */
-const lookTimeout = 60_000;
-const copyTimeout = 600_000;
+/** The timeouts for checking whether a node has the tools, and for copying them there. */
+const checkTimeoutMs = 60_000;
+const copyTimeoutMs = 600_000;
 
-const folderOf = (image: string): string => `/usr/lib/quorate/${image.replace(/^.*\//, '').replace(':', '-')}`;
+const getToolsFolder = (image: string): string => `/usr/lib/quorate/${image.replace(/^.*\//, '').replace(':', '-')}`;
 
-/** The folder only gets its name when it is whole. Two processes can copy at once. */
-const unpack = `
+/**
+ * A shell script that unpacks the tools into a temporary folder and renames it once complete, so that two processes can
+ * copy at the same time.
+ */
+const unpackScript = `
 mkdir -p "$1.$$" && tar -x -C "$1.$$" --exclude=dev/* --exclude=usr/share/* --exclude=var/* && [ -x "$1.$$/usr/local/bin/quorate-links" ] &&
   { mv -T "$1.$$" "$1" || [ -d "$1" ]; }
 code=$?
@@ -22,25 +25,29 @@ rm -rf "$1.$$"
 exit $code
 `;
 
-/** The mounts are only seen by this command, and end with it. */
-const inFolder = 'mount --rbind /dev "$0/dev" && mount --rbind /proc "$0/proc" && exec chroot "$0" "$@"';
+/**
+ * A shell script that runs a command in a chroot of the tools folder. Its bind mounts are private to the command, and
+ * disappear with it.
+ */
+const chrootScript = 'mount --rbind /dev "$0/dev" && mount --rbind /proc "$0/proc" && exec chroot "$0" "$@"';
 
 /**
- * A command with the programs of the image `net`. They need their own libraries, since a node can be of another Debian.
+ * Wraps a command so that it runs with the programs of the image `net`. They run in a chroot with their own libraries,
+ * since the node can be based on another Debian release.
  */
 export const withTools = (image: string, command: readonly string[]): readonly string[] => [
-  ...['unshare', '--mount', 'sh', '-c', inFolder, folderOf(image)],
+  ...['unshare', '--mount', 'sh', '-c', chrootScript, getToolsFolder(image)],
   ...command,
 ];
 
 /**
- * Incus cannot put a container into the network of another. So the programs of sidecars run in the node, which gets
- * them at their first use.
+ * Emulates sidecars on Incus, which cannot put a container into another's network namespace. The files of the sidecar
+ * image are copied into the node on first use, and their programs run in the node itself.
  */
 export class NodeTools implements EngineSidecars {
   readonly #copies = new SharedWork<void>();
 
-  /** @param containers the engine that has built the image */
+  /** @param containers the container engine that built the sidecar image */
   constructor(
     private readonly nodes: Pick<NodeAccess, 'exec' | 'attach'>,
     private readonly containers: EngineImages,
@@ -54,19 +61,22 @@ export class NodeTools implements EngineSidecars {
   list = (): Promise<readonly string[]> => Promise.resolve([]);
   remove = (): Promise<void> => Promise.resolve();
 
-  /** @throws LabError 'node/not-running' | 'engine/refused' | 'image/unavailable' */
+  /**
+   * Copies the tools into a node unless it has them.
+   * @throws LabError 'node/not-running' | 'engine/refused' | 'image/unavailable'
+   */
   ensure(node: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
-    const work = async (_say: unknown, abort: AbortSignal) => {
-      const look = ['test', '-d', folderOf(image)];
-      if ((await this.nodes.exec(node.id, look, { timeout: lookTimeout, signal: abort })).exitCode !== 0)
-        await this.#copy(node, image, AbortSignal.any([abort, AbortSignal.timeout(copyTimeout)]));
+    const work = async (_onLine: unknown, abort: AbortSignal) => {
+      const checkCommand = ['test', '-d', getToolsFolder(image)];
+      if ((await this.nodes.exec(node.id, checkCommand, { timeout: checkTimeoutMs, signal: abort })).exitCode !== 0)
+        await this.#copy(node, image, AbortSignal.any([abort, AbortSignal.timeout(copyTimeoutMs)]));
     };
     return this.#copies.join(`${node.id} ${image}`, work, () => undefined, signal);
   }
 
   async #copy({ id, node }: SidecarSpec['node'], image: string, signal: AbortSignal): Promise<void> {
     const files = await filesOf(this.containers, image);
-    const tar = await this.nodes.attach(id, ['sh', '-fc', unpack, 'sh', folderOf(image)], {
+    const tar = await this.nodes.attach(id, ['sh', '-fc', unpackScript, 'sh', getToolsFolder(image)], {
       tty: false,
       direct: true,
       signal,
@@ -75,20 +85,20 @@ export class NodeTools implements EngineSidecars {
     const read = (bytes: Uint8Array) => (detail += Buffer.from(bytes).toString());
     tar.onData(read);
     tar.onError(read);
-    const ended = new Promise<number | null>((resolve) => tar.onEnd(resolve));
+    const exited = new Promise<number | null>((resolve) => tar.onEnd(resolve));
     const input = new Writable({ write: (bytes: Uint8Array, _encoding, sent) => tar.write(bytes, () => sent()) });
-    const over = new AbortController();
-    const written = files.writeTo(input, AbortSignal.any([signal, over.signal])).then(
+    const stopExport = new AbortController();
+    const exportError = files.writeTo(input, AbortSignal.any([signal, stopExport.signal])).then(
       () => '',
       (error: unknown) => String(error),
     );
-    void written.then(() => tar.endInput());
-    const exitCode = await ended;
-    over.abort();
+    void exportError.then(() => tar.endInput());
+    const exitCode = await exited;
+    stopExport.abort();
     input.destroy();
     if (exitCode === 0) return;
     throw new LabError('engine/refused', `The programs for links and captures could not be copied to ${node}.`, {
-      detail: `${detail}\n${await written}`.trim(),
+      detail: `${detail}\n${await exportError}`.trim(),
     });
   }
 }

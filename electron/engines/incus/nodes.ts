@@ -29,16 +29,19 @@ import {
 } from './records.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
-/** Milliseconds beyond the grace period for a node to stop. */
-const stopTimeout = 30_000;
+/** The time that a stop request may take beyond the grace period. */
+const stopTimeoutMs = 30_000;
 
-/** A machine needs a moment to find a new network card. */
-const whenPlugged = 'until grep -qsx "$1" /sys/class/net/*/address; do sleep 0.1; done; init address';
+/**
+ * A shell script that waits until a hot-plugged interface with the given MAC appears, which takes a moment in a virtual
+ * machine, and then sets the node's addresses.
+ */
+const configureHotplugScript = 'until grep -qsx "$1" /sys/class/net/*/address; do sleep 0.1; done; init address';
 
 /** Runs a command in a node. */
 export type Run = (id: string, command: readonly string[]) => Promise<ExecResult>;
 
-/** Changes nodes that exist. */
+/** Lifecycle operations on existing Incus nodes: inspect, start, stop, pause, connect and remove. */
 export class ClusterNodes {
   constructor(
     private readonly api: IncusApi,
@@ -46,20 +49,23 @@ export class ClusterNodes {
     private readonly run: Run,
   ) {}
 
-  /** See `Engine.look`. The node is unreachable while its host does not respond. */
+  /**
+   * Returns the current state of a node, or null if it is gone. The node is reported as unreachable while its host is
+   * unresponsive.
+   */
   async look(id: string): Promise<FoundNode | null> {
-    const instance = await this.#instance(id);
-    const own = instance === null || instance === 'away' ? null : recordOf(instance);
-    const record = own ?? (instance === null ? null : await findRecord(this.api, nameOf(id)));
+    const instance = await this.#fetchInstance(id);
+    const embeddedRecord = instance === null || instance === 'away' ? null : recordOf(instance);
+    const record = embeddedRecord ?? (instance === null ? null : await findRecord(this.api, nameOf(id)));
     if (record === null || instance === null || record.kind !== 'node') return null;
-    // Another node has this name now.
+    // The id belongs to an earlier node whose name has been reused.
     if (record.facts['id'] !== id) return null;
     return foundNode(record, instance === 'away' ? null : instance, this.api.timeoutFactor);
   }
 
-  /** Succeeds if the node is already running. */
+  /** Starts a node. Succeeds if it is already running. */
   start(id: string): Promise<void> {
-    return this.#change(id, 'start', 'start the node', ['running']);
+    return this.#changeState(id, 'start', 'start the node', ['running']);
   }
 
   /** Shuts the node down, and kills it after the grace period. Succeeds if it is not running. */
@@ -69,31 +75,31 @@ export class ClusterNodes {
       timeout: Math.ceil(Math.max(1, graceSeconds) * this.api.timeoutFactor),
       force: false,
     };
-    const timeout = graceSeconds * 1000 + stopTimeout;
+    const timeoutMs = graceSeconds * 1000 + stopTimeoutMs;
     try {
-      await this.#put(id, { body, what: 'stop the node', timeout });
+      await this.#putState(id, { body, what: 'stop the node', timeout: timeoutMs });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable') throw error;
-      // It is still running after the grace period, or was stopped before.
+      // The node is still running after the grace period, or was already stopped.
       await this.kill(id);
     }
   }
 
-  /** Succeeds if the node is not running. */
+  /** Stops a node by force. Succeeds if it is not running. */
   kill(id: string): Promise<void> {
-    return this.#change(id, 'stop', 'kill the node', ['stopped', 'created'], { force: true });
+    return this.#changeState(id, 'stop', 'kill the node', ['stopped', 'created'], { force: true });
   }
 
-  /** Succeeds if the node is already paused. @throws LabError 'node/not-running' */
+  /** Freezes a node. Succeeds if it is already paused. @throws LabError 'node/not-running' */
   pause(id: string): Promise<void> {
-    return this.#change(id, 'freeze', 'pause the node', ['paused']);
+    return this.#changeState(id, 'freeze', 'pause the node', ['paused']);
   }
 
-  /** Succeeds if the node is already running. @throws LabError 'node/not-running' */
+  /** Resumes a paused node. Succeeds if it is already running. @throws LabError 'node/not-running' */
   async unpause(id: string): Promise<void> {
-    await this.#change(id, 'unfreeze', 'resume the node', ['running']);
+    await this.#changeState(id, 'unfreeze', 'resume the node', ['running']);
     if (!isMachine(id)) return;
-    // Its clock stood still.
+    // The clock of a virtual machine does not advance while it is paused, so reset it from the hardware clock.
     const { exitCode, stderr } = await this.run(id, ['busybox', 'hwclock', '--hctosys', '--utc']);
     if (exitCode !== 0)
       throw new LabError('engine/refused', 'The node was resumed, but its clock could not be set.', { detail: stderr });
@@ -108,14 +114,14 @@ export class ClusterNodes {
     if (record === null || record.facts['id'] !== id) return;
     if (record.isUsed) {
       const { host = '' } = record.facts;
-      // Incus would wait for it.
+      // Fail early if the host is offline, because Incus would wait for it.
       if ((await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline))
         throw hostAway(host, record.labels[label.node] ?? '');
       await this.kill(id).catch((error: unknown) => {
         if (!isCode(error, 'engine/not-found')) throw error;
       });
       const call = { method: 'DELETE', path: instancePath(id), what: 'remove the node', timeout: 60_000 } as const;
-      await ignoreMissing(this.#named(id, this.api.operation(call)));
+      await ignoreMissing(this.#withHostInError(id, this.api.operation(call)));
     }
     await forgetHeld(this.api, record);
     await removeRecord(this.api, record.name);
@@ -123,21 +129,24 @@ export class ClusterNodes {
     for (const name of volumes) await this.volumes.remove(name);
   }
 
-  /** Incus gives an interface back without its address, so this sets it again. */
+  /**
+   * Reattaches a node to a network. Incus restores the interface without its address, so the address is set again
+   * inside the node.
+   */
   async connect(id: string, network: string, address: string): Promise<void> {
     const node = await this.look(id);
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
     if (node.attached.some((one) => one.network === network)) return;
     const { bridge } = networkOf(await listRecords(this.api), network);
     const index = Object.keys(readAddresses(node.labels)).indexOf(network);
-    // The node sets its own addresses, which never change.
+    // A node configures its own addresses, which are fixed at creation.
     if (index === -1 || readAddresses(node.labels)[network] !== address)
       throw new LabError('engine/refused', `${node.node} was not created with the address ${address} in ${network}.`);
     await this.#setDevice(id, network, nic({ bridge, address }, index), `attach the node to ${network}`);
     if (node.state !== 'running') return;
     const result = await this.run(
       id,
-      isMachine(id) ? ['sh', '-c', whenPlugged, 'sh', macOf(address)] : ['init', 'address'],
+      isMachine(id) ? ['sh', '-c', configureHotplugScript, 'sh', macOf(address)] : ['init', 'address'],
     );
     if (result.exitCode !== 0)
       throw new LabError('engine/refused', `${node.node} did not get its address in ${network} back.`, {
@@ -145,22 +154,22 @@ export class ClusterNodes {
       });
   }
 
-  /** Succeeds if the node is not attached. */
+  /** Detaches a node from a network. Succeeds if it is not attached. */
   async disconnect(id: string, network: string): Promise<void> {
     await this.#setDevice(id, network, { type: 'none' }, `detach the node from ${network}`);
   }
 
   async #setDevice(id: string, name: string, device: object, what: string): Promise<void> {
     const call = { method: 'PATCH', path: instancePath(id), body: { devices: { [name]: device } }, what } as const;
-    await this.#named(id, this.api.json(call));
+    await this.#withHostInError(id, this.api.json(call));
   }
 
-  async #instance(id: string): Promise<InstanceAnswer | 'away' | null> {
+  async #fetchInstance(id: string): Promise<InstanceAnswer | 'away' | null> {
     try {
       return await findInstance(this.api, id);
     } catch (error) {
       if (isCode(error, 'engine/unreachable')) {
-        // Throws if no other host responds either.
+        // Tell a lost host from a lost cluster: this throws if no other host responds either.
         await listHosts(this.api);
         return 'away';
       }
@@ -168,21 +177,21 @@ export class ClusterNodes {
     }
   }
 
-  /** Changes the state. If this fails although the node has the wanted state, it succeeds. */
-  async #change(
+  /** Performs a state action, and ignores its failure if the node is in one of the desired states anyway. */
+  async #changeState(
     id: string,
     action: string,
     what: string,
-    wanted: readonly NodeState[],
-    more: object = {},
+    desiredStates: readonly NodeState[],
+    extraFields: object = {},
   ): Promise<void> {
     try {
-      await this.#put(id, { body: { action, ...more }, what });
+      await this.#putState(id, { body: { action, ...extraFields }, what });
     } catch (error) {
       if (!(error instanceof LabError) || error.code === 'engine/unreachable' || error.code === 'engine/not-found')
         throw error;
       const state = (await this.look(id))?.state;
-      if (state !== undefined && wanted.includes(state)) return;
+      if (state !== undefined && desiredStates.includes(state)) return;
       const isStopped = state === 'stopped' || state === 'created';
       if (isStopped && action !== 'start')
         throw new LabError('node/not-running', `The node is not running: Incus could not ${what}.`, { cause: error });
@@ -190,25 +199,30 @@ export class ClusterNodes {
     }
   }
 
-  async #put(id: string, call: Omit<IncusCall, 'method' | 'path'>): Promise<void> {
-    await this.#named(id, this.api.operation({ ...call, method: 'PUT', path: `${instancePath(id)}/state` }));
+  async #putState(id: string, call: Omit<IncusCall, 'method' | 'path'>): Promise<void> {
+    await this.#withHostInError(id, this.api.operation({ ...call, method: 'PUT', path: `${instancePath(id)}/state` }));
   }
 
-  /** Names the host in the error if that is what does not respond. */
-  async #named<T>(id: string, asked: Promise<T>): Promise<T> {
+  /**
+   * Awaits a request about a node. If it fails because the node's host is offline, throws an error that names the host.
+   */
+  async #withHostInError<T>(id: string, request: Promise<T>): Promise<T> {
     try {
-      return await asked;
+      return await request;
     } catch (error) {
       if (!isCode(error, 'engine/unreachable')) throw error;
       const record = await findRecord(this.api, nameOf(id));
       const host = record?.facts['host'] ?? '';
-      const isAway = (await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline);
-      throw isAway ? hostAway(host, record?.labels[label.node] ?? '') : error;
+      const isHostOffline = (await listHosts(this.api)).some(({ name, isOnline }) => name === host && !isOnline);
+      throw isHostOffline ? hostAway(host, record?.labels[label.node] ?? '') : error;
     }
   }
 }
 
-/** The record of an instance, from the configuration that it has from that profile. */
+/**
+ * Reads a node's record from its instance, whose expanded configuration includes the record's profile. Returns null if
+ * the configuration is unavailable.
+ */
 export function recordOf({ name, expanded_config: config }: InstanceAnswer): ObjectRecord | null {
   return config == null ? null : readRecord({ name, config, used_by: [name] });
 }

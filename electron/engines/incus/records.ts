@@ -1,23 +1,24 @@
 import type { IncusApi } from './api.ts';
 
 /**
- * What Quorate knows about a node, a network or a snapshot. Incus forgets the configuration of instances while their
- * host is away, and users of a restricted project cannot label networks. But profiles belong to the whole cluster, so
- * each object has one, which no other instance uses.
+ * The metadata that Quorate stores in Incus about a node, a network, a snapshot or another object of a lab. Each record
+ * is an Incus profile that no other instance uses.
+ * Profiles are used because they are stored cluster-wide. The configuration of an instance is unavailable while its
+ * host is offline, and users of a restricted project cannot label networks.
  */
 export interface ObjectRecord {
-  /** Name of the profile, and of the object. */
+  /** The name of the profile, which is also that of the object. */
   readonly name: string;
   readonly kind: 'node' | 'network' | 'claim' | 'snapshot' | 'saved' | 'note' | 'links';
-  /** Text by name, e.g. `host`. Each kind has its own. */
+  /** String properties, e.g. `host`. Which ones exist depends on `kind`. */
   readonly facts: Readonly<Record<string, string>>;
   readonly labels: Readonly<Record<string, string>>;
-  /** Whether an instance has this profile. */
+  /** Whether an instance uses this profile. */
   readonly isUsed: boolean;
 }
 
 /** Part of `Profile` of Incus (shared/api/profile.go). */
-interface ProfileAnswer {
+interface ProfileResponse {
   readonly name: string;
   readonly config: Readonly<Record<string, string>>;
   readonly used_by?: readonly string[] | null;
@@ -28,9 +29,9 @@ const labelPrefix = 'user.quorate-label.';
 
 const kinds: readonly ObjectRecord['kind'][] = ['node', 'network', 'claim', 'snapshot', 'saved', 'note', 'links'];
 
-/** All records of the project. */
+/** Lists all records of the project. */
 export async function listRecords(api: IncusApi): Promise<readonly ObjectRecord[]> {
-  const profiles = await api.json<readonly ProfileAnswer[]>({
+  const profiles = await api.json<readonly ProfileResponse[]>({
     method: 'GET',
     path: '/profiles',
     query: { recursion: 1 },
@@ -40,21 +41,21 @@ export async function listRecords(api: IncusApi): Promise<readonly ObjectRecord[
   return profiles.map(readRecord).filter((record) => record !== null);
 }
 
-/** Null for a profile that is not a record of Quorate. */
-export function readRecord({ name, config, used_by: usedBy }: ProfileAnswer): ObjectRecord | null {
-  const { kind: found, ...facts } = startingWith(factPrefix, config);
-  const kind = kinds.find((one) => one === found);
+/** Parses a profile into a record. Returns null for a profile that Quorate did not create. */
+export function readRecord({ name, config, used_by: usedBy }: ProfileResponse): ObjectRecord | null {
+  const { kind: storedKind, ...facts } = pickPrefixed(factPrefix, config);
+  const kind = kinds.find((one) => one === storedKind);
   if (kind === undefined) return null;
-  return { name, kind, facts, labels: startingWith(labelPrefix, config), isUsed: (usedBy ?? []).length > 0 };
+  return { name, kind, facts, labels: pickPrefixed(labelPrefix, config), isUsed: (usedBy ?? []).length > 0 };
 }
 
-/** Removes the prefix of these keys, and leaves out all others. */
-function startingWith(prefix: string, config: ProfileAnswer['config']): Readonly<Record<string, string>> {
+/** Returns the entries whose keys have the prefix, with the prefix removed. */
+function pickPrefixed(prefix: string, config: ProfileResponse['config']): Readonly<Record<string, string>> {
   const entries = Object.entries(config).filter(([key]) => key.startsWith(prefix));
   return Object.fromEntries(entries.map(([key, value]) => [key.slice(prefix.length), value]));
 }
 
-/** @throws LabError 'engine/conflict' if there is a profile of that name */
+/** Stores a new record. @throws LabError 'engine/conflict' if a profile of that name exists */
 export async function createRecord(
   api: IncusApi,
   { name, kind, facts, labels }: Omit<ObjectRecord, 'isUsed'>,
@@ -75,37 +76,38 @@ export async function createRecord(
   });
 }
 
-/** Changes these facts, and keeps the others. */
+/** Updates the given facts of a record, and leaves the others unchanged. */
 export async function setFacts(api: IncusApi, name: string, facts: ObjectRecord['facts']): Promise<void> {
   const config = Object.fromEntries(Object.entries(facts).map(([key, value]) => [factPrefix + key, value]));
   const path = `/profiles/${encodeURIComponent(name)}`;
   await api.json({ method: 'PATCH', path, body: { config }, what: `change the record of ${name}` });
 }
 
-/** Succeeds if there is none. */
+/** Removes a record. Succeeds if there is none. */
 export async function removeRecord(api: IncusApi, name: string): Promise<void> {
   const path = `/profiles/${encodeURIComponent(name)}`;
   await ignoreMissing(api.json({ method: 'DELETE', path, what: `remove the record of ${name}` }));
 }
 
-/** Null if there is no such object. */
+/** Fetches a record by name, or returns null if there is none. */
 export async function findRecord(api: IncusApi, name: string): Promise<ObjectRecord | null> {
   const path = `/profiles/${encodeURIComponent(name)}`;
-  const found = await ignoreMissing(
-    api.json<ProfileAnswer>({ method: 'GET', path, timeout: 10_000, what: `look for ${name}` }),
+  const profile = await ignoreMissing(
+    api.json<ProfileResponse>({ method: 'GET', path, timeout: 10_000, what: `look for ${name}` }),
   );
-  return found === null ? null : readRecord(found);
+  return profile === null ? null : readRecord(profile);
 }
 
-/** Null instead of the error that there is no such object. */
-export async function ignoreMissing<T>(asked: Promise<T>): Promise<T | null> {
+/** Awaits a request, and returns null if it fails with `engine/not-found`. */
+export async function ignoreMissing<T>(request: Promise<T>): Promise<T | null> {
   try {
-    return await asked;
+    return await request;
   } catch (error) {
     if (isCode(error, 'engine/not-found')) return null;
     throw error;
   }
 }
 
+/** Checks whether an error has the given code. */
 export const isCode = (error: unknown, code: string): boolean =>
   error instanceof Error && 'code' in error && error.code === code;

@@ -7,11 +7,11 @@ import type { Host } from '../../lib/host.ts';
 
 /** An Incus cluster that this user can run labs on. */
 export interface Remote {
-  /** `--on incus:NAME`. */
+  /** The name by which users select it: `--on incus:NAME`. */
   readonly name: string;
   /** The project that the certificate is restricted to. */
   readonly project: string;
-  /** Of its members, e.g. `10.0.0.11:8443`. */
+  /** The addresses of the cluster's members, e.g. `10.0.0.11:8443`. */
   readonly addresses: readonly string[];
   /** SHA-256 of the cluster's certificate, as 64 hexadecimal digits. No other server is trusted. */
   readonly fingerprint: string;
@@ -30,7 +30,7 @@ const schema = v.object({
   key: v.string(),
 });
 
-/** The clusters of this user: a file for each in the state folder, which only this user can read. */
+/** Stores this user's Incus remotes, with one file for each in the state folder. Only this user can read the files. */
 export class Remotes {
   readonly #folder: string;
 
@@ -38,7 +38,7 @@ export class Remotes {
     this.#folder = join(stateFolder(host), 'remotes');
   }
 
-  /** Sorted by name. Skips files that cannot be read. */
+  /** Lists the remotes, sorted by name. Unreadable files are skipped. */
   async list(): Promise<readonly Remote[]> {
     const names = await readdir(this.#folder).catch(() => []);
     const files = names.filter((name) => name.endsWith('.json')).toSorted();

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 
 /**
- * Name of the instance with the disk of a saved node. Names of instances are host names, so that of the record has
- * characters they cannot have.
- * @param record name of the saved node's record
+ * Returns the name of the Incus instance that holds a node's disk in a snapshot. It is a hash, because instance names
+ * must be valid host names and the record's name contains other characters.
+ * @param record the name of the saved node's record
  */
 export const savedInstance = (record: string): string =>
   `saved-${createHash('sha256').update(record).digest('hex').slice(0, 24)}`;

@@ -9,22 +9,26 @@ import { instancePath, isMachine } from './instance.ts';
 import { whenBooted } from './machines.ts';
 
 /**
- * Starts a command in a session of its own, and returns its exit code. Incus kills the process that it started when the
- * client is gone. So this is a shell that only waits, and the command can finish its work, as it does with a container
- * engine. Its own mark would also be found in the shell.
+ * A shell wrapper that runs a command in its own process session and returns its exit code. When the client
+ * disconnects, Incus kills the process that it started. That is only this waiting shell, so the command can finish, as
+ * it does on a container engine. The exec marker is set through `env`, so that it identifies the command and not the
+ * shell.
  */
-const ownSession = `exec 3<&0; setsid env "$@" <&3 3<&- & exec 3<&- </dev/null; wait $!`;
+const newSessionScript = `exec 3<&0; setsid env "$@" <&3 3<&- & exec 3<&- </dev/null; wait $!`;
 
-/** Milliseconds that Incus may need to tell the exit code of a command after its output has ended. */
-const codeTimeout = 10_000;
+/** How long Incus may take to report a command's exit code after its output has ended. */
+const exitCodeTimeoutMs = 10_000;
 
-/** Commands in instances. */
+/**
+ * Starts commands in Incus instances through the exec API, and tracks their streams so that they can be closed when a
+ * host is lost.
+ */
 export class IncusSessions implements NodeSessions {
-  /** The output of running commands, by the id of the node. */
+  /** The streams of running commands, each with the id of its node. */
   readonly #running = new Map<ExecStream, string>();
-  /** The last known host of each node, by its id. */
+  /** The last known host of each node, by node id. */
   readonly #hosts = new Map<string, string>();
-  /** When each machine was started whose agent has responded since, by its id. */
+  /** For each virtual machine, by id, the start time of the boot in which its agent has responded. */
   readonly #booted = new Map<string, FoundNode['since']>();
 
   constructor(
@@ -38,14 +42,14 @@ export class IncusSessions implements NodeSessions {
     return node;
   }
 
-  /** Keeps in mind which host a node is on. */
+  /** Records which host a node is on. */
   remember({ id, host }: FoundNode): void {
     if (host !== undefined) this.#hosts.set(id, host);
   }
 
   /**
-   * Waits for the agent of a virtual machine that boots. A command would only fail after it was accepted, so this reads
-   * a file.
+   * Waits until the agent of a booting virtual machine responds. It probes by reading a file, because a command would
+   * be accepted first and only fail afterwards.
    */
   async booted(id: string, signal?: AbortSignal): Promise<void> {
     const node = isMachine(id) ? await this.look(id) : null;
@@ -63,7 +67,7 @@ export class IncusSessions implements NodeSessions {
     return session;
   }
 
-  /** Ends the connections to the nodes of a host that was lost. Otherwise they would just be silent. */
+  /** Closes the command streams of all nodes on a lost host, which would otherwise hang. */
   drop(host: string): void {
     for (const [stream, id] of this.#running) if (this.#hosts.get(id) === host) stream.destroy();
   }
@@ -82,7 +86,7 @@ async function start(
     path: `${instancePath(id)}/exec`,
     what,
     body: {
-      command: tty ? command : ['sh', '-c', ownSession, 'sh', `${markName}=${mark}`, ...command],
+      command: tty ? command : ['sh', '-c', newSessionScript, 'sh', `${markName}=${mark}`, ...command],
       environment: { ...environment, ...(tty ? { [markName]: mark } : {}) },
       interactive: tty,
       'wait-for-websocket': true,
@@ -94,11 +98,11 @@ async function start(
   const sockets = await openSockets(secrets, (secret) => api.socket(path, { secret }, what));
   const stream = new ExecStream(sockets);
   if (!stdin) stream.end();
-  const ended = codeAfter(api, operation.id, stream);
+  const getStatus = trackExitCode(api, operation.id, stream);
   return {
     mark,
     stream,
-    exitCode: () => Promise.resolve(ended()),
+    exitCode: () => Promise.resolve(getStatus()),
     resize: (cols, rows) => {
       const args = { width: String(cols), height: String(rows) };
       if (sockets.control.readyState === sockets.control.OPEN)
@@ -108,7 +112,10 @@ async function start(
   };
 }
 
-/** Incus starts the command as soon as all sockets except the control socket are open. So this one is opened first. */
+/**
+ * Opens a command's websockets. The control socket goes first, because Incus starts the command as soon as all the
+ * others are open.
+ */
 async function openSockets(
   secrets: Readonly<Record<string, string>>,
   open: (secret: string) => Promise<WebSocket>,
@@ -123,19 +130,25 @@ async function openSockets(
   throw failed.reason;
 }
 
-/** Asks for the exit code as soon as the command has ended, since Incus soon forgets it. */
-function codeAfter(
+/**
+ * Fetches the exit code as soon as the command has exited, since Incus soon discards it. Returns a function that gives
+ * the current status.
+ */
+function trackExitCode(
   api: IncusApi,
   operation: string,
   stream: ExecStream,
 ): () => { readonly running: boolean; readonly code: number | null } {
   let state: { readonly running: boolean; readonly code: number | null } = { running: true, code: null };
-  let isAsked = false;
-  const ask = async () => {
-    if (isAsked) return;
-    isAsked = true;
+  let isRequested = false;
+  const fetchExitCode = async () => {
+    if (isRequested) return;
+    isRequested = true;
     try {
-      const { metadata } = await api.wait(operation, { what: 'read the exit code of a command', timeout: codeTimeout });
+      const { metadata } = await api.wait(operation, {
+        what: 'read the exit code of a command',
+        timeout: exitCodeTimeoutMs,
+      });
       const code = metadata?.['return'];
       state = { running: false, code: typeof code === 'number' ? code : null };
     } catch (error) {
@@ -143,7 +156,7 @@ function codeAfter(
       state = { running: false, code: null };
     }
   };
-  stream.once('over', () => void ask());
-  stream.once('close', () => void ask());
+  stream.once('over', () => void fetchExitCode());
+  stream.once('close', () => void fetchExitCode());
   return () => state;
 }

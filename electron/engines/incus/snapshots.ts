@@ -12,15 +12,17 @@ import { createRecord, findRecord, ignoreMissing, listRecords, removeRecord, typ
 import { savedInstance } from './saved-instance.ts';
 import type { ClusterVolumes } from './volumes.ts';
 
-/** Milliseconds to save the disk of a node. It is copied completely if the storage pool has no snapshots. */
-const copyTimeout = 600_000;
+/**
+ * How long saving a node's disk may take. The disk is copied in full if the storage pool does not support snapshots.
+ */
+const copyTimeoutMs = 600_000;
 
-const labelsOf = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
+const buildSnapshotLabels = ({ lab, name }: SnapshotId) => ({ [label.snapshotOf]: lab, [label.snapshot]: name });
 
 /**
- * A snapshot consists of a record with its text, and for each node of an instance that never runs, a copy of each of
- * its volumes, and a record. Both stay on the host of the node. Snapshots of Incus itself would be removed with the
- * node.
+ * Implements snapshots on Incus. A snapshot consists of one record (an Incus profile) and, for each node, a copy of its
+ * instance that never runs, a copy of each of its volumes, and a record. The copies stay on the node's host. Incus's
+ * own snapshots are not used, because they are removed with the node.
  */
 export class ClusterSnapshots {
   constructor(
@@ -29,10 +31,18 @@ export class ClusterSnapshots {
     private readonly images: ClusterImages,
   ) {}
 
-  /** @throws LabError 'engine/conflict' if the lab already has a snapshot with that name */
+  /**
+   * Begins a snapshot by creating its record.
+   * @throws LabError 'engine/conflict' if the lab already has a snapshot with that name
+   */
   async begin(snapshot: SnapshotId, text: string): Promise<void> {
     const facts = { text, createdAt: String(Date.now()) };
-    await createRecord(this.api, { name: recordVolume(snapshot), kind: 'snapshot', facts, labels: labelsOf(snapshot) });
+    await createRecord(this.api, {
+      name: recordVolume(snapshot),
+      kind: 'snapshot',
+      facts,
+      labels: buildSnapshotLabels(snapshot),
+    });
   }
 
   /** Saves the volumes of a node, then its disk. */
@@ -40,10 +50,10 @@ export class ClusterSnapshots {
     const node = await findRecord(this.api, nameOf(id));
     if (node === null) throw new LabError('engine/not-found', 'There is no such node.');
     const { host = '', image = '' } = node.facts;
-    const short = node.labels[label.node] ?? '';
+    const nodeName = node.labels[label.node] ?? '';
     const volumes = JSON.parse(node.labels[label.volumes] ?? '[]') as readonly string[];
     for (const volume of volumes) {
-      const labels = { ...labelsOf(snapshot), [label.node]: short, [label.copyOf]: volume };
+      const labels = { ...buildSnapshotLabels(snapshot), [label.node]: nodeName, [label.copyOf]: volume };
       await this.volumes.copy(
         { from: volume, to: savedVolume(volume, snapshot), host, isDisk: isMachine(id) },
         labels,
@@ -51,44 +61,52 @@ export class ClusterSnapshots {
       );
     }
     const name = savedVolume(node.name, snapshot);
-    const labels = { ...labelsOf(snapshot), [label.node]: short };
+    const labels = { ...buildSnapshotLabels(snapshot), [label.node]: nodeName };
     await createRecord(this.api, { name, kind: 'saved', facts: { host, image, of: id }, labels });
     const disks = isMachine(id) ? volumes.map((_name, index) => volumeDevice(index)) : volumes;
-    const none = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [device, { type: 'none' }]);
+    const disabledDevices = [...Object.keys(readAddresses(node.labels)), ...disks].map((device) => [
+      device,
+      { type: 'none' },
+    ]);
     await this.api.operation({
       method: 'POST',
       path: '/instances',
       query: { target: host },
-      what: `save the disk of ${short}`,
+      what: `save the disk of ${nodeName}`,
       body: {
         name: savedInstance(name),
         type: instanceType(isMachine(id)),
         profiles: [name],
-        devices: Object.fromEntries(none),
-        // Limits of projects also count instances that never run.
+        devices: Object.fromEntries(disabledDevices),
+        // Use minimal limits, because project quotas also count instances that never run.
         config: { 'limits.memory': '1MiB', ...(isMachine(id) ? {} : { 'limits.processes': '1' }) },
         source: { type: 'copy', source: node.name, instance_only: true, allow_inconsistent: true },
       },
-      timeout: copyTimeout,
+      timeout: copyTimeoutMs,
       signal,
     });
   }
 
   async list(lab?: string): Promise<readonly FoundSnapshot[]> {
-    const all = (await listRecords(this.api)).filter(
+    const snapshotRecords = (await listRecords(this.api)).filter(
       ({ labels }) => labels[label.snapshotOf] !== undefined && (lab === undefined || labels[label.snapshotOf] === lab),
     );
-    const ids = new Map(all.map((record) => [JSON.stringify(idOf(record)), idOf(record)]));
+    const ids = new Map(
+      snapshotRecords.map((record) => [JSON.stringify(readSnapshotId(record)), readSnapshotId(record)]),
+    );
     return Promise.all(
       [...ids.values()].map(async (id): Promise<FoundSnapshot> => {
-        const parts = all.filter((record) => isPart(record, id));
+        const parts = snapshotRecords.filter((record) => isPart(record, id));
         const saved = parts.filter(({ kind, isUsed }) => kind === 'saved' && isUsed);
         const note = parts.find(({ kind }) => kind === 'note')?.facts['work'];
         return {
           ...id,
           record: parts.find(({ kind }) => kind === 'snapshot')?.facts['text'] ?? null,
           saved: await Promise.all(
-            saved.map(async (record) => ({ node: record.labels[label.node] ?? '', bytes: await this.#size(record) })),
+            saved.map(async (record) => ({
+              node: record.labels[label.node] ?? '',
+              bytes: await this.#measureBytes(record),
+            })),
           ),
           underWay: note === 'take' || note === 'restore' ? note : null,
         };
@@ -96,7 +114,7 @@ export class ClusterSnapshots {
     );
   }
 
-  /** Removes its own record last, so that an interrupted removal can be repeated. */
+  /** Removes a snapshot. Its own record goes last, so that an interrupted removal can be repeated. */
   async remove(snapshot: SnapshotId): Promise<void> {
     const parts = (await listRecords(this.api)).filter((record) => isPart(record, snapshot));
     for (const record of parts.filter(({ kind }) => kind === 'saved')) await this.#removeSaved(record);
@@ -111,26 +129,26 @@ export class ClusterSnapshots {
     const name = snapshotNote(snapshot.lab);
     await removeRecord(this.api, name);
     if (work === null) return;
-    const labels = { ...labelsOf(snapshot), [label.lab]: snapshot.lab };
+    const labels = { ...buildSnapshotLabels(snapshot), [label.lab]: snapshot.lab };
     await createRecord(this.api, { name, kind: 'note', facts: { work }, labels });
   }
 
   async #removeSaved({ name, facts, labels, isUsed }: ObjectRecord): Promise<void> {
-    const own = savedInstance(name);
+    const instanceName = savedInstance(name);
     const what = `remove the saved disk of ${labels[label.node]}`;
     if (isUsed) {
-      const found = await findInstance(this.api, own);
-      if (found?.status === 'Error') throw hostAway(facts['host'] ?? '', `the saved disk of ${labels[label.node]}`);
-      await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${own}`, what }));
+      const instance = await findInstance(this.api, instanceName);
+      if (instance?.status === 'Error') throw hostAway(facts['host'] ?? '', `the saved disk of ${labels[label.node]}`);
+      await ignoreMissing(this.api.operation({ method: 'DELETE', path: `/instances/${instanceName}`, what }));
     }
     await removeRecord(this.api, name);
   }
 
   /**
-   * Disk space in bytes. Some storage pools do not measure it: they have a complete copy, which is at least as large as
-   * the image.
+   * Returns the disk usage of a saved node in bytes. Some storage pools do not report it. They hold a full copy, so the
+   * image's size is returned as a lower bound.
    */
-  async #size({ name, facts }: ObjectRecord): Promise<number> {
+  async #measureBytes({ name, facts }: ObjectRecord): Promise<number> {
     const path = `/instances/${savedInstance(name)}/state`;
     const what = 'measure a saved disk';
     const state = await this.api
@@ -146,12 +164,12 @@ export class ClusterSnapshots {
   }
 }
 
-const idOf = ({ labels }: ObjectRecord): SnapshotId => ({
+const readSnapshotId = ({ labels }: ObjectRecord): SnapshotId => ({
   lab: labels[label.snapshotOf] ?? '',
   name: labels[label.snapshot] ?? '',
 });
 
 function isPart(record: ObjectRecord, { lab, name }: SnapshotId): boolean {
-  const of = idOf(record);
-  return of.lab === lab && of.name === name;
+  const owner = readSnapshotId(record);
+  return owner.lab === lab && owner.name === name;
 }

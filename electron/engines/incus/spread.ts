@@ -1,16 +1,16 @@
-/** A node with its host. */
+/** The placement of a node on a host of an Incus cluster. */
 export interface Placed {
   readonly lab: string;
-  /** Only nodes with the same role replace each other. */
+  /** The node's role. Nodes are spread per role, since only nodes with the same role can stand in for each other. */
   readonly role: string;
   readonly host: string;
 }
 
 /**
- * Chooses the host for a new node: the one with the fewest nodes of this role in its lab, then the one with the fewest
- * nodes in all. So no host has more of a lab's voters than necessary, and with three hosts or more, none has the
- * majority.
- * @param hosts the available ones, in the order in which they are preferred
+ * Chooses the host for a new node: the one with the fewest nodes of this role in its lab, and among those the one with
+ * the fewest nodes overall. Thus no host has more of a lab's voters than necessary, and with three or more hosts none
+ * has the majority. Returns null if there is no host.
+ * @param hosts the available hosts, in order of preference
  */
 export function chooseHost(
   hosts: readonly string[],

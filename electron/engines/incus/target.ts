@@ -3,10 +3,10 @@ import type { EngineTarget, TargetSource } from '../target.ts';
 import { createIncusEngine } from './incus.ts';
 import { Remotes, type Remote } from './remotes.ts';
 
-/** The clusters that were added with `quorate remote add`. */
-export const incusTargets: TargetSource = async (host: Host) => (await new Remotes(host).list()).map(incusTarget);
+/** Lists an engine target for each Incus cluster that was added with `quorate remote add`. */
+export const incusTargets: TargetSource = async (host: Host) => (await new Remotes(host).list()).map(createIncusTarget);
 
-function incusTarget(remote: Remote): EngineTarget {
+function createIncusTarget(remote: Remote): EngineTarget {
   const target = { name: `incus:${remote.name}`, title: `Incus cluster ${remote.name}` };
   const connect: EngineTarget['connect'] = async (containers) => {
     const engine = createIncusEngine(remote, containers);

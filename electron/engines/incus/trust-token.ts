@@ -1,9 +1,9 @@
 import * as v from 'valibot';
 import { LabError } from '../../../shared/errors.ts';
 
-/** What `incus config trust add` prints: it lets one client add its certificate, once. */
+/** A parsed token from `incus config trust add`, which lets one client add its certificate to the cluster, once. */
 export interface TrustToken {
-  /** As the client sends it back. */
+  /** The encoded token, as the client sends it to the cluster. */
   readonly text: string;
   /** E.g. `10.0.0.11:8443`. */
   readonly addresses: readonly string[];
@@ -20,28 +20,28 @@ const schema = v.object({
   expires_at: v.optional(v.string()),
 });
 
-const howToGet =
+const newTokenHint =
   'An administrator of the cluster creates one: `incus config trust add NAME --restricted --projects PROJECT`';
 
-/** @throws LabError 'input/invalid' with the field `token` */
-export function readTrustToken(typed: string, now = Date.now()): TrustToken {
-  // Incus prints a line before the token, which may have been copied, too.
-  const text = typed.trim().split(/\s+/).at(-1) ?? '';
+/** Parses and validates a trust token as the user pasted it. @throws LabError 'input/invalid' with the field `token` */
+export function readTrustToken(input: string, now = Date.now()): TrustToken {
+  // Take the last word, since the user may also have copied the line that Incus prints before the token.
+  const text = input.trim().split(/\s+/).at(-1) ?? '';
   const content = decode(text);
   const { success, output } = v.safeParse(schema, content);
   if (!success) {
-    const forServers = typeof content === 'object' && content !== null && 'server_name' in content;
-    const why = forServers
+    const isJoinToken = typeof content === 'object' && content !== null && 'server_name' in content;
+    const why = isJoinToken
       ? 'This token adds a server to the cluster, not a client.'
       : 'This is not a token of an Incus cluster.';
-    throw new LabError('input/invalid', why, { field: 'token', fix: howToGet });
+    throw new LabError('input/invalid', why, { field: 'token', fix: newTokenHint });
   }
   // Incus writes the year 1 for a token that does not expire.
   const expiresAt = Date.parse(output.expires_at ?? '');
   if (expiresAt > 0 && expiresAt < now)
     throw new LabError('input/invalid', `This token expired at ${new Date(expiresAt).toISOString()}.`, {
       field: 'token',
-      fix: howToGet,
+      fix: newTokenHint,
     });
   return { text, addresses: output.addresses, fingerprint: output.fingerprint };
 }

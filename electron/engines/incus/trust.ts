@@ -10,25 +10,26 @@ import type { Remote, Remotes } from './remotes.ts';
 import { readTrustToken } from './trust-token.ts';
 
 /** Part of `Certificate` of Incus (shared/api/certificate.go). */
-interface CertificateAnswer {
+interface CertificateResponse {
   readonly restricted: boolean;
   readonly projects: readonly string[] | null;
 }
 
-const newToken =
+const newTokenHint =
   'Ask an administrator of the cluster for a new one: `incus config trust add NAME --restricted --projects PROJECT`';
 
 /**
- * Makes a key for this computer, adds its certificate to a cluster with the token, and stores both. Refuses a
- * certificate that is not restricted to projects: it would have control over all machines of the cluster.
- * @param asked `project`: which one to use, if the certificate is valid for several
+ * Adds an Incus remote: generates a key for this computer, registers its certificate with the cluster using the trust
+ * token, and stores both. Refuses a certificate that is not restricted to projects, because it would control all
+ * machines of the cluster.
+ * @param request `project`: which one to use, if the certificate is valid for several
  * @throws LabError 'input/*' | 'engine/*'
  */
 export async function addRemote(
   remotes: Remotes,
-  asked: { readonly name: string; readonly token: string; readonly project?: string },
+  request: { readonly name: string; readonly token: string; readonly project?: string },
 ): Promise<{ readonly remote: Remote; readonly health: EngineHealth }> {
-  const { name } = asked;
+  const { name } = request;
   const why = invalidNameReason(name);
   if (why !== null)
     throw new LabError('input/invalid', `"${name}" is not a valid name for a remote: ${why}.`, { field: 'name' });
@@ -37,22 +38,22 @@ export async function addRemote(
       field: 'name',
       fix: `Choose another name, or remove it first: \`quorate remote remove ${name}\``,
     });
-  const { text, addresses, fingerprint } = readTrustToken(asked.token);
+  const { text, addresses, fingerprint } = readTrustToken(request.token);
   const draft = { name, project: 'default', addresses, fingerprint, ...makeCertificate('quorate') };
   const api = new IncusApi(draft);
   try {
     await sendToken(api, text);
-    const { restricted, projects } = await ownCertificate(api, draft);
-    const project = chooseProject(restricted, projects ?? [], asked.project);
+    const { restricted, projects } = await fetchOwnCertificate(api, draft);
+    const project = chooseProject(restricted, projects ?? [], request.project);
     const hosts = await listHosts(api);
-    const known = [...addresses, ...hosts.map(({ address }) => address)];
-    const remote = { ...draft, project, addresses: [...new Set(known)] };
-    const { health } = await inProject(remote, readHealth);
+    const allAddresses = [...addresses, ...hosts.map(({ address }) => address)];
+    const remote = { ...draft, project, addresses: [...new Set(allAddresses)] };
+    const { health } = await withApi(remote, readHealth);
     await remotes.write(remote);
     return { remote, health };
   } catch (error) {
-    // Without the file, nobody could use this certificate any more. It may not have been added.
-    await distrust(api, draft).catch(() => undefined);
+    // Revoke the certificate, which is useless without the stored key. This fails harmlessly if it was never added.
+    await revokeCertificate(api, draft).catch(() => undefined);
     throw error;
   } finally {
     api.close();
@@ -60,11 +61,11 @@ export async function addRemote(
 }
 
 /**
- * Deletes the stored key, and its certificate in the cluster. Labs there are not changed.
- * @returns why the cluster still has the certificate; null if it does not
+ * Deletes a remote's stored key, and revokes its certificate in the cluster. Labs there are not changed.
+ * @returns the reason why the certificate could not be revoked, or null on success
  */
 export async function removeRemote(remotes: Remotes, remote: Remote): Promise<string | null> {
-  const failure = await inProject(remote, (api) => distrust(api, remote)).then(
+  const failure = await withApi(remote, (api) => revokeCertificate(api, remote)).then(
     () => null,
     (error: unknown) => {
       if (error instanceof LabError) return error.message;
@@ -75,7 +76,7 @@ export async function removeRemote(remotes: Remotes, remote: Remote): Promise<st
   return failure;
 }
 
-async function inProject<T>(remote: Remote, use: (api: IncusApi) => Promise<T>): Promise<T> {
+async function withApi<T>(remote: Remote, use: (api: IncusApi) => Promise<T>): Promise<T> {
   const api = new IncusApi(remote);
   try {
     return await use(api);
@@ -84,7 +85,7 @@ async function inProject<T>(remote: Remote, use: (api: IncusApi) => Promise<T>):
   }
 }
 
-/** SHA-256 of a certificate, as Incus writes it. */
+/** Returns the SHA-256 fingerprint of a certificate in the format of Incus. */
 export const fingerprintOf = ({ certificate }: Pick<Remote, 'certificate'>): string =>
   new X509Certificate(certificate).fingerprint256.replaceAll(':', '').toLowerCase();
 
@@ -94,38 +95,42 @@ async function sendToken(api: IncusApi, token: string): Promise<void> {
     await api.json({ method: 'POST', path: '/certificates', body, what: 'add the certificate of this computer' });
   } catch (error) {
     const detail = error instanceof LabError ? (error.detail ?? '') : '';
-    const words = /token has expired/i.test(detail)
+    const message = /token has expired/i.test(detail)
       ? 'This token has expired.'
       : /no matching certificate add operation/i.test(detail)
         ? 'The cluster does not know this token. It was already used, or was revoked.'
         : null;
-    if (words === null) throw error;
-    throw new LabError('input/invalid', words, { field: 'token', cause: error, fix: newToken });
+    if (message === null) throw error;
+    throw new LabError('input/invalid', message, { field: 'token', cause: error, fix: newTokenHint });
   }
 }
 
-function ownCertificate(api: IncusApi, remote: Pick<Remote, 'certificate'>): Promise<CertificateAnswer> {
+function fetchOwnCertificate(api: IncusApi, remote: Pick<Remote, 'certificate'>): Promise<CertificateResponse> {
   const path = `/certificates/${fingerprintOf(remote)}`;
   return api.json({ method: 'GET', path, what: 'read the rights of this computer' });
 }
 
-async function distrust(api: IncusApi, remote: Pick<Remote, 'certificate'>): Promise<void> {
+async function revokeCertificate(api: IncusApi, remote: Pick<Remote, 'certificate'>): Promise<void> {
   const path = `/certificates/${fingerprintOf(remote)}`;
   await api.json({ method: 'DELETE', path, timeout: 10_000, what: 'remove the certificate of this computer' });
 }
 
-function chooseProject(isRestricted: boolean, projects: readonly string[], asked: string | undefined): string {
+function chooseProject(
+  isRestricted: boolean,
+  projects: readonly string[],
+  requestedProject: string | undefined,
+): string {
   if (!isRestricted)
     throw new LabError(
       'input/invalid',
       'This token is not restricted to a project, so it would give control over the whole cluster. It was not used.',
-      { field: 'token', fix: newToken },
+      { field: 'token', fix: newTokenHint },
     );
   const [only] = projects;
   const options = { field: 'project', fix: `It is valid for: ${projects.join(', ') || 'none'}.` };
-  if (asked !== undefined && !projects.includes(asked))
-    throw new LabError('input/unknown', `This token is not valid for the project ${asked}.`, options);
-  if (asked !== undefined) return asked;
+  if (requestedProject !== undefined && !projects.includes(requestedProject))
+    throw new LabError('input/unknown', `This token is not valid for the project ${requestedProject}.`, options);
+  if (requestedProject !== undefined) return requestedProject;
   if (only !== undefined && projects.length === 1) return only;
   throw new LabError(
     'input/invalid',

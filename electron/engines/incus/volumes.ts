@@ -4,27 +4,28 @@ import { label } from '../labels.ts';
 import type { IncusApi } from './api.ts';
 import { ignoreMissing } from './records.ts';
 
-/** Milliseconds to copy the data of one node. */
-const copyTimeout = 600_000;
+/** How long copying the data of one node may take. */
+const copyTimeoutMs = 600_000;
 
 /** Part of `StorageVolume` of Incus (shared/api/storage_pool_volume.go). */
 export interface VolumeAnswer {
   readonly name: string;
   readonly config: Readonly<Record<string, string>>;
-  /** The host that has it. */
+  /** The host that stores the volume. */
   readonly location: string;
 }
 
 const labelPrefix = 'user.quorate-label.';
 
-/** The volumes of a project in one storage pool. Each is on one host. */
+/** Manages the custom volumes of an Incus project, all in one storage pool. Each volume is stored on one host. */
 export class ClusterVolumes {
   #pool: Promise<string> | null = null;
 
   constructor(private readonly api: IncusApi) {}
 
   /**
-   * The pool for disks and volumes: that of the project's default profile. Users of a project cannot list the pools.
+   * Returns the storage pool for disks and volumes. It is read from the project's default profile, because users of a
+   * project cannot list the pools.
    */
   pool(): Promise<string> {
     this.#pool ??= this.#findPool().catch((error: unknown) => {
@@ -46,19 +47,19 @@ export class ClusterVolumes {
     });
   }
 
-  /** Volumes that Quorate made. */
+  /** Lists the volumes that Quorate created, with their labels. */
   async list(): Promise<readonly (VolumeAnswer & { readonly labels: Readonly<Record<string, string>> })[]> {
     const path = `${await this.#path()}`;
-    const found = await this.api.json<readonly VolumeAnswer[]>({
+    const volumes = await this.api.json<readonly VolumeAnswer[]>({
       method: 'GET',
       path,
       query: { recursion: 1 },
       what: 'list volumes',
     });
-    return found
+    return volumes
       .map((volume) => {
-        const own = Object.entries(volume.config).filter(([key]) => key.startsWith(labelPrefix));
-        const labels = Object.fromEntries(own.map(([key, value]) => [key.slice(labelPrefix.length), value]));
+        const labelEntries = Object.entries(volume.config).filter(([key]) => key.startsWith(labelPrefix));
+        const labels = Object.fromEntries(labelEntries.map(([key, value]) => [key.slice(labelPrefix.length), value]));
         return { ...volume, labels };
       })
       .filter(({ labels }) => Object.keys(labels).length > 0);
@@ -88,41 +89,41 @@ export class ClusterVolumes {
       query: { target: host },
       what: `copy the volume ${from}`,
       body: { ...volumeBody(to, labels, isDisk), source },
-      timeout: copyTimeout,
+      timeout: copyTimeoutMs,
       signal,
     });
   }
 
-  /** Succeeds if there is no such volume. */
+  /** Removes a volume. Succeeds if there is no such volume. */
   async remove(name: string): Promise<void> {
-    const found = (await this.list()).find((volume) => volume.name === name);
-    if (found === undefined) return;
+    const existing = (await this.list()).find((volume) => volume.name === name);
+    if (existing === undefined) return;
     const path = `${await this.#path()}/${encodeURIComponent(name)}`;
     await ignoreMissing(
       this.api.operation({
         method: 'DELETE',
         path,
-        query: { target: found.location },
+        query: { target: existing.location },
         what: `remove the volume ${name}`,
       }),
     );
   }
 
   /**
-   * Prepares the volumes of a new node. Existing ones are reused or recreated, depending on `spec.takesOver`.
-   * @returns names of the volumes that were created, and labels of reused volumes that the new instance needs
+   * Prepares the volumes of a new node. Existing ones are reused if `spec.takesOver` is set, and recreated otherwise.
+   * @returns the names of the new volumes, and the labels that the new instance inherits from reused ones
    * @throws LabError 'engine/conflict' if a volume with that name belongs to another node
    */
   async prepare(
     spec: NodeSpec,
     host: string,
   ): Promise<{ readonly made: readonly string[]; readonly labels: Readonly<Record<string, string>> }> {
-    const wanted = spec.volumes ?? [];
-    const found = wanted.length === 0 ? [] : await this.list();
+    const volumeSpecs = spec.volumes ?? [];
+    const existing = volumeSpecs.length === 0 ? [] : await this.list();
     const made: string[] = [];
     let inherited = {};
-    for (const { name } of wanted) {
-      const old = found.find((volume) => volume.name === name);
+    for (const { name } of volumeSpecs) {
+      const old = existing.find((volume) => volume.name === name);
       if (old !== undefined && (old.labels[label.lab] !== spec.lab || old.labels[label.node] !== spec.node))
         throw new LabError(
           'engine/conflict',
@@ -134,7 +135,7 @@ export class ClusterVolumes {
         continue;
       }
       if (old !== undefined) await this.remove(name);
-      // A restored volume is created as a copy of the saved one.
+      // When restoring a snapshot, the caller creates the volume as a copy of the saved one.
       if (spec.snapshot === undefined)
         await this.create(
           name,
@@ -152,7 +153,11 @@ export class ClusterVolumes {
   }
 }
 
-/** @param isDisk for a virtual machine. A second one reads it while the first is stopped, see `files.ts` */
+/**
+ * Builds the request body for a volume.
+ * @param isDisk whether it is a block volume for a virtual machine. That is shared, so that a second machine can read
+ *   it while the first is stopped (see `files.ts`)
+ */
 function volumeBody(name: string, labels: Readonly<Record<string, string>>, isDisk: boolean): object {
   const config = Object.fromEntries(Object.entries(labels).map(([key, value]) => [labelPrefix + key, value]));
   return isDisk

@@ -2,55 +2,56 @@ import { LabError } from '../../../shared/errors.ts';
 import type { NodeSockets } from './node-sockets.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 
-/** Characters of a response, e.g. with the output of `crm_mon` or `show stat`. */
-const responseLimit = 4 * 1024 * 1024;
+/** The maximum length of a response, e.g. the output of `crm_mon` or `show stat`. */
+const maxResponseChars = 4 * 1024 * 1024;
 
+/** A one-line request to a Unix socket in a node. */
 export interface SocketQuestion {
   readonly node: string;
   /** Path of the unix socket in that node. */
   readonly socket: string;
-  /** Without its newline. */
+  /** The request, without its trailing newline. */
   readonly line: string;
-  /** Milliseconds for the whole answer. Slow nodes get more. */
+  /** Milliseconds for the whole response. It is multiplied by the node's timeout factor. */
   readonly timeout: number;
-  /** Nobody listens on the socket yet. The request still waits until its timeout. */
+  /** Called if nothing listens on the socket yet. The request still waits until its timeout. */
   readonly onAbsent?: () => void;
 }
 
 /**
- * Writes one line to a unix socket in a node.
- * @returns everything that arrives until the other side closes the socket
- * @throws LabError 'source/silent' if nothing arrives, or not everything in time; 'source/unreadable' as soon as more
- *   than 4 MiB arrive
+ * Writes one line to a Unix socket in a node, and reads the response.
+ * @returns everything that arrives until the server closes the socket
+ * @throws LabError 'source/silent' if the response is empty or incomplete at the timeout; 'source/unreadable' as soon
+ *   as it exceeds 4 MiB
  */
-export function askSocket(sockets: NodeSockets, question: SocketQuestion): Promise<string> {
-  const { node, socket, line, onAbsent = () => {} } = question;
-  const timeout = question.timeout * sockets.timeoutFactor;
+export function askSocket(sockets: NodeSockets, request: SocketQuestion): Promise<string> {
+  const { node, socket, line, onAbsent = () => {} } = request;
+  const timeoutMs = request.timeout * sockets.timeoutFactor;
   return new Promise((resolve, reject) => {
     const stream = sockets.open(socket);
     let text = '';
-    const silent = (why: string) => new LabError('source/silent', `${node}: ${socket}: ${why}`);
-    const stop = nodeTimers.after(timeout, () => {
-      reject(silent(`no answer within ${timeout / 1000} s`));
+    const unresponsiveError = (why: string) => new LabError('source/silent', `${node}: ${socket}: ${why}`);
+    const cancelTimer = nodeTimers.after(timeoutMs, () => {
+      reject(unresponsiveError(`no answer within ${timeoutMs / 1000} s`));
       stream.close();
     });
     stream.onAbsent(onAbsent);
     stream.onText((piece) => {
-      if (text.length + piece.length <= responseLimit) text += piece;
+      if (text.length + piece.length <= maxResponseChars) text += piece;
       else {
-        stop();
+        cancelTimer();
         reject(
           new LabError(
             'source/unreadable',
-            `${node}: ${socket}: the response has more than ${responseLimit / 1024 / 1024} MiB`,
+            `${node}: ${socket}: the response has more than ${maxResponseChars / 1024 / 1024} MiB`,
           ),
         );
         stream.close();
       }
     });
     stream.onClose((reason) => {
-      stop();
-      if (text === '') reject(silent(reason));
+      cancelTimer();
+      if (text === '') reject(unresponsiveError(reason));
       else resolve(text);
     });
     stream.write(`${line}\n`);

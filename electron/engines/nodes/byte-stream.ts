@@ -2,7 +2,10 @@ import { Duplex } from 'node:stream';
 import { LabError, type ErrorReason } from '../../../shared/errors.ts';
 import type { Millis } from '../../../shared/model/observed.ts';
 
-/** Receives what arrives from a socket. `close` is called last. */
+/**
+ * Receives the events of a socket in a node. `absent` means that nothing listens on its path yet. `close` is called
+ * last.
+ */
 export interface SocketListener {
   data(bytes: Uint8Array, at: Millis | null): void;
   listening?(): void;
@@ -10,20 +13,20 @@ export interface SocketListener {
   close(reason: string): void;
 }
 
-/** Sends data to a socket. Does nothing after its end was reported. */
+/** The sending side of a socket in a node. It does nothing after the socket's close has been reported. */
 export interface SocketInput {
   write(bytes: Uint8Array): void;
   close(): void;
 }
 
-/** How `relay.pl` reports that the other side has closed the socket normally. */
+/** The close reason with which `relay.pl` reports that the server closed the socket normally. */
 export const endOfFile = 'end of file';
 
-/** How it reports that a connection was not accepted in time. */
+/** The close reason with which `relay.pl` reports that a connection was not accepted in time. */
 const notAccepted = 'no answer';
 
 class SocketError extends LabError {
-  /** @param why in the words of the node's kernel or of the relay */
+  /** @param why the reason as given by the node's kernel or by the relay */
   constructor(
     path: string,
     readonly why: string,
@@ -33,21 +36,24 @@ class SocketError extends LabError {
   }
 }
 
-/** The error of a socket as a client would print it, without the relay's path. Any other error stays as it is. */
+/**
+ * Strips the relay's path from a socket error, so that it reads as a client would print it. Returns any other error
+ * unchanged.
+ */
 export const withoutPath = (error: LabError): LabError =>
   error instanceof SocketError ? new LabError(error.code, error.why, { cause: error, reason: error.reason }) : error;
 
 /**
- * A socket in a node as a Node.js stream.
- * @param open connects to it
- * @returns a stream that fails with LabError 'source/silent' if nobody listens (reason `no-listener`) or the connection
- *   breaks
+ * Wraps a socket in a node, which is reached through `relay.pl`, as a Node.js stream.
+ * @param open connects to the socket
+ * @returns a stream that fails with LabError 'source/silent' if nothing listens (reason `no-listener`) or the
+ *   connection breaks
  */
 export function byteStream(path: string, open: (listener: SocketListener) => SocketInput): Duplex {
   const stream: Duplex = new Duplex({
     read: () => {},
     write: (chunk: Uint8Array, _encoding, done) => {
-      // The caller may reuse its buffer.
+      // Copy the chunk, since the caller may reuse its buffer.
       input.write(Uint8Array.from(chunk));
       done();
     },

@@ -1,23 +1,21 @@
 import { frameOf } from '../commands/frames.ts';
 
 /**
- * The frames of a copy, in both directions. A tar would need the size of a file before it is read, and cannot say that
- * it is complete. A path is relative to what is copied, which comes first and has the empty path. A folder comes before
- * its contents.
- *
- * | type | number | content | |
- * |---|---|---|---|
- * | `D`, `F`, `P` | mode | path | a folder, a file, a named pipe |
- * | `L` | | path, a null byte, its text | a symbolic link |
- * | `B` | | bytes | the next part of the file |
- * | `Z` | length | | the next part is a hole |
- * | `W` | | | only to a node: asks where the engine can put parts of the file |
- * | `A` | length | path | only to a node: the next part is that file. With the length 0 it is only removed |
- * | `N`, `S` | | text | only from a node: a note for the user; something that could not be copied |
- * | `E` | | | the copy is complete |
+ * The frame types of the protocol that copies files to and from nodes. Tar is not used, because it needs the size of a
+ * file in advance and cannot signal that the copy is complete. Paths are relative to the item being copied, which comes
+ * first and has the empty path. A folder precedes its contents.
+ * - `D`, `F`, `P`: a folder, a file, a named pipe. The number is the mode, and the content the path.
+ * - `L`: a symbolic link. The content is the path, a null byte, and the link's target.
+ * - `B`: the content is the next part of the file.
+ * - `Z`: the next part is a hole, and the number is its length.
+ * - `W` (only to a node): requests a location where the engine can upload parts of the file.
+ * - `A` (only to a node): the next part is the uploaded file whose path is the content and whose length is the number.
+ *   With length 0, that file is only removed.
+ * - `N`, `S` (only from a node): a note for the user; a message about something that could not be copied.
+ * - `E`: the copy is complete.
  */
 export type CopyFrameType = 'D' | 'F' | 'P' | 'L' | 'B' | 'Z' | 'W' | 'A' | 'N' | 'S' | 'E';
 
-/** Creates a frame of a copy. */
+/** Encodes a frame of the copy protocol. */
 export const copyFrame = (type: CopyFrameType, number = 0, content?: Uint8Array): Buffer =>
   frameOf(type, number, content);

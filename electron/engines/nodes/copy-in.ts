@@ -3,126 +3,137 @@ import { FrameReader } from '../commands/frames.ts';
 import { copyFrame } from './copy-frames.ts';
 import { startCopyProgram, type CopyPlace, type CopyProgram } from './copy-program.ts';
 
-/** Where a copy goes in a node. */
+/** The destination of a copy in a node. */
 export interface CopyTarget {
   readonly path: string;
-  /** The name of the copy if the path is a folder; `.` for that folder itself. */
+  /** The name that the copy gets if `path` is a folder; `.` to copy into that folder itself. */
   readonly name: string;
-  /** Names in the copy that must not exist in the node when all has arrived. */
+  /** Names in the copy that must not already exist in the node when the transfer completes. */
   readonly fresh?: readonly string[];
 }
 
 /**
- * Docker answers nothing about a node while it writes a file into it, so a large file goes in parts of `least` to
- * `most` bytes, each meant to take `time` milliseconds. Only the first one need not be copied again in the node, so it
- * is larger where the engine is on this kernel.
+ * How a large file is split for upload through the engine. Docker responds to no other request about a node while it
+ * writes a file into it, so each part has `least` to `most` bytes and is sized to take about `time` milliseconds. All
+ * parts but the `first` have to be copied again inside the node, so that one is larger where the engine shares this
+ * kernel.
  */
-const parts = {
+const partSizing = {
   time: 1000,
   least: 32 * 2 ** 20,
   most: 256 * 2 ** 20,
   first: (process.platform === 'linux' ? 1024 : 128) * 2 ** 20,
 };
 
-/** Files on their way to `resources/node-programs/receive-files.pl`. Nothing changes in the node before {@link end}. */
+/**
+ * A transfer of files into a node, where `resources/node-programs/receive-files.pl` receives them. The destination is
+ * not changed until {@link end}.
+ */
 export class CopyIn {
   #state: 'starting' | 'reading' | 'over' = 'starting';
-  /** Ends the wait for the node. */
+  /** Resolves whichever wait for the node is pending. */
   #wake = () => {};
   #program!: CopyProgram;
 
   readonly #cancelling = new AbortController();
-  /** The answer to the last `W`. */
-  #where: string | null = null;
+  /** The node's response to the last `W` frame: the owner, mode and folder for uploaded parts. */
+  #uploadLocation: string | null = null;
 
   private constructor(private readonly place: CopyPlace) {}
 
-  /** @throws LabError 'node/not-running' | 'engine/*' */
+  /** Starts the receiving program in the node. @throws LabError 'node/not-running' | 'engine/*' */
   static async start(place: CopyPlace, { path, name, fresh = [] }: CopyTarget): Promise<CopyIn> {
     const copy = new CopyIn(place);
     copy.#program = await startCopyProgram(place, 'receive-files', [path, name, ...fresh], (attached) => {
       const reader = new FrameReader((type, _id, content) => {
         if (type === 'X') attached.endInput();
-        if (type === 'W') copy.#where = content.toString();
-        copy.#change(type === 'X' ? 'over' : 'reading');
+        if (type === 'W') copy.#uploadLocation = content.toString();
+        copy.#setState(type === 'X' ? 'over' : 'reading');
       });
       attached.onData((bytes) => reader.feed(bytes));
-      attached.onEnd(() => copy.#change('over'));
+      attached.onEnd(() => copy.#setState('over'));
     });
     return copy;
   }
 
   /**
-   * Sends frames (`copy-frames.ts`), and resolves when the node has room for more. One call at a time.
+   * Sends frames (`copy-frames.ts`), and resolves when the node can accept more. Calls must not overlap.
    * @throws LabError
    */
   async send(frames: Uint8Array): Promise<void> {
-    await this.#needReader();
+    await this.#waitForReceiver();
     await this.#write(frames);
-    await this.#needReader();
+    await this.#waitForReceiver();
   }
 
   /**
-   * Has the engine write as much of the file that was just begun as it can, which is faster than frames.
-   * @param read the bytes of a range @returns how many bytes have arrived. The rest must be sent @throws LabError
+   * Uploads as much as possible of the current file through the engine's own file API, which is faster than frames.
+   * @param read returns the bytes of a range
+   * @returns how many bytes were transferred. The caller must send the rest as frames
+   * @throws LabError
    */
   async sendLarge(size: number, read: (start: number, end: number) => Iterable<Uint8Array>): Promise<number> {
     const [, uid, gid, mode, folder] =
-      (size >= parts.least && /^(\d+) (\d+) (\d+) (.+)$/s.exec(await this.#ask())) || [];
+      (size >= partSizing.least && /^(\d+) (\d+) (\d+) (.+)$/s.exec(await this.#requestUploadLocation())) || [];
     if (folder === undefined) return 0;
     const { engine, node } = this.place;
-    let at = 0;
-    for (let most = parts.first; at < size;) {
-      const [length, began, path] = [Math.min(most, size - at), Date.now(), `${folder}/part-${at}`];
+    let offset = 0;
+    for (let partBytes = partSizing.first; offset < size;) {
+      const [length, startedAt, path] = [Math.min(partBytes, size - offset), Date.now(), `${folder}/part-${offset}`];
       const file = {
         path,
         mode: Number(mode),
         uid: Number(uid),
         gid: Number(gid),
         size: length,
-        content: read(at, at + length),
+        content: read(offset, offset + length),
       };
-      // If the disk is full or the node is gone, the frames will fail too, and say why.
-      const isThere = await engine.copyLargeInto(node.id, file, this.#cancelling.signal).catch(() => false);
-      most = Math.min(parts.most, Math.max(parts.least, Math.floor((length * parts.time) / (Date.now() - began + 1))));
-      // The node appends one part while the next one arrives. This waits for the one before.
-      await this.#ask();
-      await this.send(copyFrame('A', isThere ? length : 0, Buffer.from(path)));
-      if (!isThere) break;
-      at += length;
+      // Errors are ignored here: if the disk is full or the node is gone, sending frames will fail too, with a better
+      // message.
+      const wasUploaded = await engine.copyLargeInto(node.id, file, this.#cancelling.signal).catch(() => false);
+      partBytes = Math.min(
+        partSizing.most,
+        Math.max(partSizing.least, Math.floor((length * partSizing.time) / (Date.now() - startedAt + 1))),
+      );
+      // The node appends one part while the next is uploaded. This round trip waits until it has appended the previous
+      // one.
+      await this.#requestUploadLocation();
+      await this.send(copyFrame('A', wasUploaded ? length : 0, Buffer.from(path)));
+      if (!wasUploaded) break;
+      offset += length;
     }
-    return at;
+    return offset;
   }
 
-  /** Resolves when the files are in their place. @throws LabError */
+  /** Completes the copy, and resolves when the files are at their destination. @throws LabError */
   async end(): Promise<void> {
-    await this.#needReader();
+    await this.#waitForReceiver();
     await this.#write(copyFrame('E'));
     await this.#program.ended;
   }
 
-  /** The node removes what has arrived. Never fails. */
+  /** Cancels the copy; the node removes what it has received. Never fails. */
   cancel(): Promise<void> {
-    this.#change('over');
+    this.#setState('over');
     return this.#program.stop();
   }
 
-  /** Waits for the start of the program. @throws LabError if it has ended */
-  async #needReader(): Promise<void> {
-    if (this.#state === 'starting') await new Promise<void>((go) => (this.#wake = go));
+  /** Waits until the receiving program has started. @throws LabError if it has exited */
+  async #waitForReceiver(): Promise<void> {
+    if (this.#state === 'starting') await new Promise<void>((resolve) => (this.#wake = resolve));
     if (this.#state !== 'over') return;
     await this.#program.ended;
     throw new LabError('command/failed', 'The copy has ended early.');
   }
 
-  async #ask(): Promise<string> {
-    this.#where = null;
+  async #requestUploadLocation(): Promise<string> {
+    this.#uploadLocation = null;
     await this.send(copyFrame('W'));
-    while (this.#where === null) {
-      if (this.#state !== 'over') await new Promise<void>((answered) => (this.#wake = answered));
-      await this.#needReader();
+    while (this.#uploadLocation === null) {
+      if (this.#state !== 'over') await new Promise<void>((resolve) => (this.#wake = resolve));
+      await this.#waitForReceiver();
     }
-    return this.#where;
+    return this.#uploadLocation;
   }
 
   #write(bytes: Uint8Array): Promise<void> {
@@ -133,7 +144,7 @@ export class CopyIn {
     });
   }
 
-  #change(state: 'reading' | 'over'): void {
+  #setState(state: 'reading' | 'over'): void {
     if (this.#state !== 'over') this.#state = state;
     if (state === 'over') this.#cancelling.abort();
     this.#wake();

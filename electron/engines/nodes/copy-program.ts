@@ -6,62 +6,65 @@ import type { Attached, NodeAccess } from '../node-access.ts';
 import { withFallback } from '../../lib/with-timeout.ts';
 import { lostCommand } from './running-node.ts';
 
-/** The node of a copy. */
+/** The node that files are copied to or from, and the engine through which it is reached. */
 export interface CopyPlace {
   readonly engine: LabListing & Pick<NodeAccess, 'attach' | 'copyLargeInto'>;
   readonly node: FoundNode;
-  /** Who reads or writes there, instead of root. */
+  /** The user who reads or writes the files in the node; root by default. */
   readonly user?: string | undefined;
 }
 
-/** The node's side of a copy, while it runs. */
+/** The running Perl program that forms the node's side of a copy. */
 export interface CopyProgram {
   readonly attached: Attached;
-  /** Rejects with a LabError that has the words of the node, unless the program ends well. */
+  /** Resolves when the program exits successfully. Otherwise rejects with a LabError that contains its stderr. */
   readonly ended: Promise<void>;
-  /** Ends it, and waits a few seconds until it has cleared up. Never fails. */
+  /** Stops the program, and waits a few seconds for it to clean up. Never fails. */
   readonly stop: () => Promise<void>;
 }
 
-/** Milliseconds for a program to end by itself after its input has. */
-const stopTimeout = 2000;
+/** How long the program has to exit by itself after its stdin is closed. */
+const stopTimeoutMs = 2000;
 
 /**
- * Starts the program past the agent, which is slower.
- * @param listen adds the listener of the output
+ * Starts a copy program in a node. It bypasses the node's agent, whose streams are slower.
+ * @param listen adds the listener for the program's output
  * @throws LabError 'node/not-running' | 'engine/*'
  */
 export async function startCopyProgram(
   { engine, node, user }: CopyPlace,
   name: 'receive-files' | 'send-files',
-  words: readonly string[],
+  args: readonly string[],
   listen: (attached: Attached) => void,
 ): Promise<CopyProgram> {
   const asUser = user === undefined ? [] : ['runuser', '-u', user, '--'];
-  const command = [...asUser, ...nodeProgram(name), '--', ...words];
+  const command = [...asUser, ...nodeProgram(name), '--', ...args];
   const attached = await engine.attach(node.id, command, { tty: false, direct: true });
-  let said = '';
+  let stderr = '';
   listen(attached);
-  attached.onError((bytes) => (said = (said + Buffer.from(bytes).toString()).slice(-4000)));
+  attached.onError((bytes) => (stderr = (stderr + Buffer.from(bytes).toString()).slice(-4000)));
   const exited = new Promise<number | null>((done) => attached.onEnd(done));
   const ended = exited.then(async (code) => {
     if (code === null) throw await lostCommand(engine, node, 'during the copy');
-    if (code !== 0) throw failure(node, code, said);
+    if (code !== 0) throw createCopyError(node, code, stderr);
   });
-  // It can fail before anybody waits for it.
+  // Avoid an unhandled rejection if the program fails before anybody awaits it.
   ended.catch(() => undefined);
   const stop = async () => {
     attached.endInput();
     attached.resume();
-    if ((await withFallback(exited, stopTimeout, 'late')) === 'late') await attached.kill();
+    if ((await withFallback(exited, stopTimeoutMs, 'late')) === 'late') await attached.kill();
   };
   return { attached, ended, stop };
 }
 
-function failure({ node }: FoundNode, code: number, said: string): LabError {
-  const silent = code === 137 ? 'Its program was killed. The node may be out of memory.' : `Exit code ${code}.`;
-  const fix = said.includes('Permission denied')
+function createCopyError({ node }: FoundNode, code: number, stderr: string): LabError {
+  const fallbackDetail = code === 137 ? 'Its program was killed. The node may be out of memory.' : `Exit code ${code}.`;
+  const fix = stderr.includes('Permission denied')
     ? { fix: 'Choose another path, or copy as the owner of the files with `quorate cp --user NAME`.' }
     : {};
-  return new LabError('command/failed', `The copy has failed on ${node}.`, { detail: said || silent, ...fix });
+  return new LabError('command/failed', `The copy has failed on ${node}.`, {
+    detail: stderr || fallbackDetail,
+    ...fix,
+  });
 }

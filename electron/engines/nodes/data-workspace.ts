@@ -10,11 +10,14 @@ import { packageRoot } from '../../lib/package-root.ts';
 import type { CopyPlace } from './copy-program.ts';
 import { streamIntoNode, streamOutput, type ByteChunks } from './stream-file.ts';
 
-/** What a recipe needs in its workspaces. */
+/** What a recipe needs in the temporary folders in which its data is saved and loaded. */
 export interface WorkspaceSetup {
-  /** The command prefix that runs its scripts as another user than root. */
+  /** The command prefix that runs the recipe's scripts as a user other than root. */
   readonly asUser?: readonly string[];
-  /** Programs by their file names. They are copied into the workspace, so that labs with older images have them too. */
+  /**
+   * Returns the recipe's helper programs by file name. They are copied into the workspace, so that labs with older
+   * images have them too.
+   */
   readonly programs?: () => ReadonlyMap<string, string>;
   /** A script that runs before the workspace is removed. */
   readonly discard?: string | null;
@@ -23,8 +26,8 @@ export interface WorkspaceSetup {
 /** Opening and closing can each include dropping a large scratch database. */
 const timeoutMs = 180_000;
 
-/** Unpacks the programs from the start of stdin. The rest of stdin keeps the workspace alive. */
-const bootstrap =
+/** A shell script that unpacks the programs from the start of stdin. The workspace then exists until stdin closes. */
+const bootstrapScript =
   'umask 022; mkdir -p "$0/bin" && head -c "$1" | tar -xm -C "$0/bin" && exec "$0/bin/data-workspace" hold; rm -rf "$0"; exit 1';
 
 /** Reads the programs in a folder below `resources/`. */
@@ -34,12 +37,12 @@ export function programsIn(...path: readonly string[]): ReadonlyMap<string, stri
 }
 
 /**
- * A folder in a node for the files of one save or load. The node removes it by itself if this process is killed.
- * `resources/node-programs/data/data-workspace` describes its layout.
+ * A temporary folder in a node, for the files of one operation that saves or loads a product's data. The node removes
+ * it by itself if this process is killed. `resources/node-programs/data/data-workspace` describes its layout.
  */
 export class DataWorkspace {
   readonly folder = `/var/tmp/quorate-data.${randomUUID().slice(0, 8)}`;
-  /** The free space on its disk when it was opened. */
+  /** The free space on the workspace's disk when it was opened. */
   freeBytes = 0;
   #holder!: Attached;
   #exited!: Promise<number | null>;
@@ -47,7 +50,7 @@ export class DataWorkspace {
 
   private constructor(readonly place: CopyPlace) {}
 
-  /** @throws LabError 'node/not-running' | 'command/*' | 'engine/*' */
+  /** Creates a workspace in a node. @throws LabError 'node/not-running' | 'command/*' | 'engine/*' */
   static async open(place: CopyPlace, setup: WorkspaceSetup): Promise<DataWorkspace> {
     const workspace = new DataWorkspace(place);
     await workspace.#start(await packPrograms(setup));
@@ -59,27 +62,33 @@ export class DataWorkspace {
     return this.place.node.node;
   }
 
-  /** The command that runs a script of the recipe. With `complete`, the script goes on if this process is killed. */
+  /**
+   * Builds the command that runs a script of the recipe. With `complete`, the script continues even if this process is
+   * killed.
+   */
   scriptCommand(mode: 'run' | 'complete', script: string): readonly string[] {
     return [`${this.folder}/bin/data-workspace`, mode, script.trim()];
   }
 
-  /** The command that gives the received files their names, and makes them the arguments of later scripts. */
+  /** Builds the command that gives the received files their names, and makes them the arguments of later scripts. */
   unpackCommand(names: readonly string[], unpacks: boolean): readonly string[] {
     return [`${this.folder}/bin/data-unpack`, unpacks ? 'unpack' : 'keep', ...names];
   }
 
-  /** Streams what a script prints. @throws LabError */
+  /** Runs a script and streams its output. @throws LabError */
   read(script: string, signal: AbortSignal): AsyncIterable<Uint8Array> {
     return streamOutput(this.place, this.scriptCommand('run', script), signal);
   }
 
-  /** Stores the only input file. @throws LabError */
+  /** Uploads the workspace's single input file. @throws LabError */
   receive(content: ByteChunks): Promise<void> {
     return streamIntoNode(this.place, `${this.folder}/in/0`, content);
   }
 
-  /** Ends its scripts and removes it. A node that is paused or stopped does that later. @throws LabError 'command/*' */
+  /**
+   * Stops the workspace's scripts and removes it. A paused or stopped node does that later.
+   * @throws LabError 'command/*'
+   */
   async close(): Promise<void> {
     const { engine, node } = this.place;
     this.#holder.endInput();
@@ -90,33 +99,34 @@ export class DataWorkspace {
 
   async #start(programs: Buffer): Promise<void> {
     const { engine, node } = this.place;
-    const command = ['sh', '-c', bootstrap, this.folder, String(programs.length)];
+    const command = ['sh', '-c', bootstrapScript, this.folder, String(programs.length)];
     const holder = (this.#holder = await engine.attach(node.id, command, { tty: false }));
     const ready = new Promise<Uint8Array>((resolve) => holder.onData(resolve));
     holder.onError((bytes) => (this.#stderr = (this.#stderr + Buffer.from(bytes).toString()).slice(-4000)));
     this.#exited = new Promise((resolve) => holder.onEnd(resolve));
     holder.write(programs);
-    const first = await withTimeout(Promise.race([ready, this.#exited]), timeoutMs, () => {
+    const outputOrExitCode = await withTimeout(Promise.race([ready, this.#exited]), timeoutMs, () => {
       holder.endInput();
       return this.#failure('command/timeout', 'created');
     });
-    if (first === null || typeof first === 'number') throw this.#failure('command/failed', 'created');
-    this.freeBytes = Number(Buffer.from(first).toString());
+    if (outputOrExitCode === null || typeof outputOrExitCode === 'number')
+      throw this.#failure('command/failed', 'created');
+    this.freeBytes = Number(Buffer.from(outputOrExitCode).toString());
   }
 
   #failure(code: 'command/failed' | 'command/timeout', what: 'created' | 'removed'): LabError {
-    const limit = code === 'command/timeout' ? ` within ${timeoutMs / 1000} s` : '';
-    const message = `The temporary data in ${this.folder} on ${this.node} could not be ${what}${limit}.`;
+    const timeoutSuffix = code === 'command/timeout' ? ` within ${timeoutMs / 1000} s` : '';
+    const message = `The temporary data in ${this.folder} on ${this.node} could not be ${what}${timeoutSuffix}.`;
     return new LabError(code, message, { detail: this.#stderr });
   }
 }
 
 function packPrograms({ asUser = [], programs, discard }: WorkspaceSetup): Promise<Buffer> {
-  const all = new Map([
+  const files = new Map([
     ...(programs?.() ?? []),
     ...programsIn('node-programs', 'data'),
     ['as-owner', `#!/bin/sh\nexec ${shellLine(asUser)} "$@"\n`],
     ['discard-data', discard ?? ''],
   ]);
-  return packTar([...all].map(([path, text]) => ({ path, content: Buffer.from(text), mode: 0o755 })));
+  return packTar([...files].map(([path, text]) => ({ path, content: Buffer.from(text), mode: 0o755 })));
 }

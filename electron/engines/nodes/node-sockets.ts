@@ -8,20 +8,25 @@ import { nodeProgram } from '../commands/program.ts';
 import { nodeTimers } from '../../lib/node-timers.ts';
 import { byteStream, type SocketInput, type SocketListener } from './byte-stream.ts';
 
-/** A unix socket in a node. */
+/** A connection to a Unix socket in a node. */
 export interface NodeSocket extends TextStream {
-  /** A process listens on the path. From now on, a missing answer is not due to the engine or the relay. */
+  /**
+   * Fires when a process listens on the path. From then on, a missing response is not the fault of the engine or the
+   * relay.
+   */
   onListening(listener: () => void): void;
-  /** Nobody listens on the path yet. It is tried again until somebody does. */
+  /** Fires if nothing listens on the path yet. The relay retries until something does. */
   onAbsent(listener: () => void): void;
-  /** @param listener `at`: when the text arrived in the node, for `peer:`; otherwise null */
+  /** @param listener `at`: for `peer:` paths, when the text arrived in the node; otherwise null */
   onText(listener: (text: string, at?: Millis | null) => void): void;
 }
 
-/** A request that a node sends by itself. None of its texts may contain a newline. */
+/**
+ * A request that the relay in a node sends by itself if this process dies. None of its strings may contain a newline.
+ */
 export interface LastRequest {
   readonly text: string;
-  /** `peer:` paths. The request is sent to one after the other, until an answer contains `done` and not `refused`. */
+  /** The `peer:` paths to which the request is sent in turn, until a response contains `done` and not `refused`. */
   readonly paths: readonly string[];
   readonly done: string;
   readonly refused: string;
@@ -29,28 +34,29 @@ export interface LastRequest {
 
 const newline = 10;
 
-/** Milliseconds until the relay must have sent its first frame. It waits as long for the answer. */
-const helloTimeout = 15_000;
+/** How long the relay has to send its hello frame. The relay waits equally long for the reply. */
+const helloTimeoutMs = 15_000;
 
 /**
- * All sockets of one node. They share one program in it, `resources/node-programs/relay.pl`, which describes the
- * possible paths. It starts with the first socket, and ends with `close`.
+ * Gives access to the sockets in one node. All connections are multiplexed over one relay program in the node,
+ * `resources/node-programs/relay.pl`, which documents the possible paths. The relay starts with the first connection,
+ * and exits on `close`.
  */
 export class NodeSockets {
-  readonly #open = new Map<number, SocketListener>();
+  readonly #connections = new Map<number, SocketListener>();
   #nextId = 1;
   #attached: Attached | null = null;
   #attaching = false;
   #closed = false;
-  #lastRequest = '';
+  #requestOnDisconnect = '';
   #stopWaitingForHello: () => void = () => {};
   /**
-   * Milliseconds to add to the node's uptime to get the time of this process. Every message is delayed on its way,
-   * which makes this value larger, so the smallest one is the best.
+   * The offset that converts the node's uptime into this process's clock. Transit delay only ever increases a measured
+   * offset, so the smallest one seen is the best estimate.
    */
-  #offset = Number.POSITIVE_INFINITY;
+  #clockOffsetMs = Number.POSITIVE_INFINITY;
 
-  /** How many times as long as usual an answer can take (`FoundNode.timeoutFactor`). */
+  /** The factor by which timeouts are scaled for this node (`FoundNode.timeoutFactor`). */
   timeoutFactor = 1;
 
   constructor(
@@ -58,11 +64,11 @@ export class NodeSockets {
     private readonly nodeId: string,
   ) {}
 
-  /** Opens a socket. If nobody listens yet, what is written now is sent later. */
+  /** Opens a text connection to a socket. If nothing listens yet, writes are buffered and sent later. */
   open(path: string): NodeSocket {
     const encoder = new TextEncoder();
     const decoder = new TextDecoder();
-    let ended: string | null = null;
+    let closeReason: string | null = null;
     let onText: (text: string, at?: Millis | null) => void = () => {};
     let onListening = () => {};
     let onAbsent = () => {};
@@ -72,7 +78,7 @@ export class NodeSockets {
       listening: () => onListening(),
       absent: () => onAbsent(),
       close: (reason) => {
-        ended = reason;
+        closeReason = reason;
         for (const listener of listeners.splice(0)) listener(reason);
       },
     });
@@ -82,18 +88,18 @@ export class NodeSockets {
       onListening: (listener) => (onListening = listener),
       onAbsent: (listener) => (onAbsent = listener),
       onClose: (listener) => {
-        if (ended === null) listeners.push(listener);
-        else listener(ended);
+        if (closeReason === null) listeners.push(listener);
+        else listener(closeReason);
       },
       close: () => input.close(),
     };
   }
 
   /**
-   * A socket as a Node.js stream, for `http`, `tls` and `ws`.
-   * @param path of a unix socket, `tcp:ADDRESS:PORT` with an address of the node itself, or `file:PATH`
-   * @param onArrival called before each piece of data, with the time at which it arrived in the node, for `peer:`
-   * @returns a stream that fails with LabError 'source/silent' if nobody listens or the connection breaks
+   * Opens a socket as a Node.js stream, for `http`, `tls` and `ws`.
+   * @param path the path of a Unix socket, `tcp:ADDRESS:PORT` with an address of the node itself, or `file:PATH`
+   * @param onArrival called before each chunk with, for `peer:` paths, the time at which it arrived in the node
+   * @returns a stream that fails with LabError 'source/silent' if nothing listens or the connection breaks
    */
   stream(path: string, onArrival: (at: Millis | null) => void = () => {}): Duplex {
     return byteStream(path, (listener) =>
@@ -107,29 +113,29 @@ export class NodeSockets {
     );
   }
 
-  /** Sets the request that the node itself sends if this process ends without {@link close}. Null: none. */
+  /** Sets the request that the relay sends if this process exits without calling {@link close}. Null clears it. */
   leave(request: LastRequest | null): void {
-    this.#lastRequest =
+    this.#requestOnDisconnect =
       request === null ? '' : [request.text, request.done, request.refused, ...request.paths].join('\n');
-    this.#send('W', 0, new TextEncoder().encode(this.#lastRequest));
+    this.#send('W', 0, new TextEncoder().encode(this.#requestOnDisconnect));
   }
 
   /**
-   * Receives everything from a path, with the time at which it arrived in the node.
-   * @returns a function that ends this
+   * Receives all data from a path, with the time at which it arrived in the node.
+   * @returns a function that stops listening
    */
   listen(path: string, onBytes: (bytes: Uint8Array, at: Millis | null) => void): () => void {
     const input = this.#connect(path, { data: onBytes, absent: () => undefined, close: () => undefined });
     return () => input.close();
   }
 
-  /** Ends the program in the node by ending its input. If the node is paused, it ends later. */
+  /** Closes all connections, and stops the relay by closing its stdin. In a paused node, the relay exits later. */
   close(): void {
     this.#closed = true;
     this.#stopWaitingForHello();
-    if (this.#lastRequest !== '') this.leave(null);
+    if (this.#requestOnDisconnect !== '') this.leave(null);
     this.#attached?.endInput();
-    for (const open of [...this.#open.values()]) open.close('closed');
+    for (const connection of [...this.#connections.values()]) connection.close('closed');
   }
 
   #connect(path: string, listener: SocketListener): SocketInput {
@@ -138,11 +144,11 @@ export class NodeSockets {
     const end = (reason: string) => {
       if (ended) return;
       ended = true;
-      this.#open.delete(id);
+      this.#connections.delete(id);
       listener.close(reason);
     };
-    this.#open.set(id, { ...listener, close: end });
-    /** Data from before the program was ready; null afterwards. */
+    this.#connections.set(id, { ...listener, close: end });
+    /** Data written before the relay was ready; null afterwards. */
     let unsent: Uint8Array[] | null = [];
     this.#whenReady(() => {
       if (ended) return;
@@ -183,19 +189,21 @@ export class NodeSockets {
         return;
       }
       this.#attached = attached;
-      const limit = helloTimeout * this.timeoutFactor;
-      const late = `the relay has not responded within ${limit / 1000} s`;
-      this.#stopWaitingForHello = nodeTimers.after(limit, () => this.#notStarted(late));
-      const reader = new FrameReader((type, id, bytes) => this.#frame(type, id, bytes));
-      if (this.#lastRequest !== '') this.#send('W', 0, new TextEncoder().encode(this.#lastRequest));
+      const timeoutMs = helloTimeoutMs * this.timeoutFactor;
+      const timeoutMessage = `the relay has not responded within ${timeoutMs / 1000} s`;
+      this.#stopWaitingForHello = nodeTimers.after(timeoutMs, () => this.#handleStartFailure(timeoutMessage));
+      const reader = new FrameReader((type, id, bytes) => this.#handleFrame(type, id, bytes));
+      if (this.#requestOnDisconnect !== '') this.#send('W', 0, new TextEncoder().encode(this.#requestOnDisconnect));
       let errors = '';
       const decoder = new TextDecoder();
       attached.onError((bytes) => (errors = (errors + decoder.decode(bytes)).slice(-500)));
       attached.onData((bytes) => {
-        const other = reader.feed(bytes);
-        if (other !== null) this.#notStarted(other);
+        const unexpectedText = reader.feed(bytes);
+        if (unexpectedText !== null) this.#handleStartFailure(unexpectedText);
       });
-      attached.onEnd((code) => this.#ended(attached, errors.trim() || `the relay ended (${code ?? 'node gone'})`));
+      attached.onEnd((code) =>
+        this.#handleRelayExit(attached, errors.trim() || `the relay ended (${code ?? 'node gone'})`),
+      );
       for (const { run } of this.#waiting.splice(0)) run();
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
@@ -205,45 +213,48 @@ export class NodeSockets {
     }
   }
 
-  #ended(attached: Attached, reason: string): void {
+  #handleRelayExit(attached: Attached, reason: string): void {
     if (this.#attached !== attached) return;
     this.#attached = null;
     this.#stopWaitingForHello();
-    for (const open of [...this.#open.values()]) open.close(reason);
+    for (const connection of [...this.#connections.values()]) connection.close(reason);
   }
 
   #send(type: 'O' | 'D' | 'C' | 'H' | 'W', id: number, bytes: Uint8Array): void {
     this.#attached?.write(frameOf(type, id, bytes));
   }
 
-  #receiveTimed(open: SocketListener, bytes: Uint8Array): void {
+  #receiveTimed(connection: SocketListener, bytes: Uint8Array): void {
     const end = bytes.indexOf(newline);
-    const uptime = Number(new TextDecoder().decode(bytes.subarray(0, end)));
-    this.#offset = Math.min(this.#offset, Date.now() - uptime);
-    open.data(bytes.subarray(end + 1), uptime + this.#offset);
+    const uptimeMs = Number(new TextDecoder().decode(bytes.subarray(0, end)));
+    this.#clockOffsetMs = Math.min(this.#clockOffsetMs, Date.now() - uptimeMs);
+    connection.data(bytes.subarray(end + 1), uptimeMs + this.#clockOffsetMs);
   }
 
   /**
-   * No frame has arrived. An engine that cannot start the program prints the reason in its place, e.g.
+   * Handles a relay that sent no valid frame. An engine that cannot start it prints the reason instead, e.g.
    * `OCI runtime exec failed`.
    */
-  #notStarted(reason: string): void {
+  #handleStartFailure(reason: string): void {
     const attached = this.#attached;
     if (attached === null) return;
     attached.endInput();
-    this.#ended(attached, reason.trim());
+    this.#handleRelayExit(attached, reason.trim());
   }
 
-  #frame(type: string, id: number, bytes: Uint8Array): void {
+  /**
+   * Handles a frame: `H` hello, `D` data, `T` timestamped data, `L` listening, `A` absent; any other closes the socket.
+   */
+  #handleFrame(type: string, id: number, bytes: Uint8Array): void {
     this.#stopWaitingForHello();
-    // This answer shows the program that its input works.
+    // Replying to the hello shows the relay that its stdin works.
     if (type === 'H') return this.#send('H', 0, new Uint8Array(0));
-    const open = this.#open.get(id);
-    if (open === undefined) return;
-    if (type === 'D') open.data(bytes, null);
-    else if (type === 'T') this.#receiveTimed(open, bytes);
-    else if (type === 'L') open.listening?.();
-    else if (type === 'A') open.absent();
-    else open.close(new TextDecoder().decode(bytes));
+    const connection = this.#connections.get(id);
+    if (connection === undefined) return;
+    if (type === 'D') connection.data(bytes, null);
+    else if (type === 'T') this.#receiveTimed(connection, bytes);
+    else if (type === 'L') connection.listening?.();
+    else if (type === 'A') connection.absent();
+    else connection.close(new TextDecoder().decode(bytes));
   }
 }

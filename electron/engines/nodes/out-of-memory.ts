@@ -2,12 +2,13 @@ import { LabError } from '../../../shared/errors.ts';
 import { memoryLimits } from '../../../shared/model/request.ts';
 import { killedCode } from '../node-access.ts';
 
-/** The advice for a node with too little memory. @param memoryMiB what it has; 0 if that is not known */
+/** Returns the advice for a node with too little memory. @param memoryMiB the node's memory; 0 if unknown */
 export const moreMemory = (memoryMiB = 0): string =>
   `Deploy a lab with more memory per node, on Home or with \`--memory${memoryMiB === 0 ? '' : ` ${Math.min(4 * memoryMiB, memoryLimits.max)}`}\`.`;
 
 /**
- * The error for a command that has ended with `ExecResult.outOfMemory`. The kernel may have killed its server instead.
+ * Creates the error for a command that failed with `ExecResult.outOfMemory`. The kernel may have killed another
+ * process, such as its server, rather than the command itself.
  */
 export function outOfMemoryError(
   command: string,
@@ -15,10 +16,14 @@ export function outOfMemoryError(
   exitCode: number,
   detail: string,
 ): LabError {
-  const what = exitCode === killedCode ? 'was killed' : 'failed, and a program was killed meanwhile';
-  const limit = memoryMiB ? ` (${memoryMiB} MiB)` : '';
-  return new LabError('command/failed', `${command} on ${node} ${what}, because the node ran out of memory${limit}.`, {
-    detail,
-    fix: moreMemory(memoryMiB),
-  });
+  const outcome = exitCode === killedCode ? 'was killed' : 'failed, and a program was killed meanwhile';
+  const limitSuffix = memoryMiB ? ` (${memoryMiB} MiB)` : '';
+  return new LabError(
+    'command/failed',
+    `${command} on ${node} ${outcome}, because the node ran out of memory${limitSuffix}.`,
+    {
+      detail,
+      fix: moreMemory(memoryMiB),
+    },
+  );
 }

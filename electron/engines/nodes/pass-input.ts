@@ -1,18 +1,18 @@
 import type { Attached } from '../node-access.ts';
 
 /**
- * Copies a stream to a command's input, as fast as the command reads it.
- * @param onError called instead of ending the input
+ * Pipes a stream into the stdin of a command in a node, with backpressure.
+ * @param onError called if the stream fails. The default closes the command's stdin
  */
 export function passInput(
-  from: NodeJS.ReadableStream,
+  source: NodeJS.ReadableStream,
   attached: Attached,
   onError: (error: Error) => void = () => attached.endInput(),
 ): void {
-  from.on('data', (bytes: Buffer) => {
-    from.pause();
-    attached.write(bytes, () => from.resume());
+  source.on('data', (bytes: Buffer) => {
+    source.pause();
+    attached.write(bytes, () => source.resume());
   });
-  from.on('end', () => attached.endInput());
-  from.on('error', onError);
+  source.on('end', () => attached.endInput());
+  source.on('error', onError);
 }

@@ -5,8 +5,8 @@ import type { FoundNode } from '../found.ts';
 import { unknownLab, unknownNode } from '../../lib/unknown.ts';
 
 /**
- * The error for a command that has ended without an exit code. Its node may still run: Quorate's agent in it, or the
- * connection, can end alone.
+ * Works out why a command ended without an exit code, and returns the matching error. Its node may still be running,
+ * since Quorate's agent or the connection can fail on their own.
  * @param during e.g. `during the copy`
  */
 export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNode, during: string): Promise<LabError> {
@@ -20,7 +20,7 @@ export async function lostCommand(engine: LabListing, { lab, node, id }: FoundNo
   });
 }
 
-/** The nodes of a lab in any state; at least one. @throws LabError 'input/unknown' | 'engine/*' */
+/** Lists the nodes of a lab in any state. The result is never empty. @throws LabError 'input/unknown' | 'engine/*' */
 export async function nodesOfLab(engine: LabListing, lab: string): Promise<readonly FoundNode[]> {
   const { nodes, missing } = await engine.list(lab);
   if (nodes.length === 0 && missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
@@ -28,7 +28,10 @@ export async function nodesOfLab(engine: LabListing, lab: string): Promise<reado
   return nodes;
 }
 
-/** A node whose streams can be used. @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*' */
+/**
+ * Returns the named node of a lab, which must be running.
+ * @throws LabError 'input/unknown' | 'node/not-running' | 'engine/*'
+ */
 export async function runningNodeOf(engine: LabListing, lab: string, name: string): Promise<FoundNode> {
   const nodes = await nodesOfLab(engine, lab);
   const node = nodes.find((candidate) => candidate.node === name);

@@ -5,14 +5,14 @@ import { CopyIn } from './copy-in.ts';
 import type { CopyPlace } from './copy-program.ts';
 import { lostCommand } from './running-node.ts';
 
-/** The bytes of a file. They are only produced as fast as they are consumed. */
+/** The bytes of a file, produced only as fast as they are consumed. */
 export type ByteChunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
-/** How long a node may send nothing, e.g. because it is paused. */
+/** How long a node may send nothing, e.g. because it is paused, before the transfer fails. */
 const stallTimeoutMs = 120_000;
 
 /**
- * Streams the output of a command in a node. It never ends early without an error.
+ * Streams the stdout of a command in a node. Truncated output always ends with an error.
  * @throws LabError 'command/failed' | 'command/timeout' | 'node/not-running' | 'cancelled'
  */
 export async function* streamOutput(
@@ -23,30 +23,30 @@ export async function* streamOutput(
   const attached = await engine.attach(node.id, command, { tty: false, direct: true, signal });
   let stderr = '';
   let exitCode: number | null | undefined;
-  let stall: NodeJS.Timeout | undefined;
-  const stalled = () =>
+  let stallTimer: NodeJS.Timeout | undefined;
+  const createStallError = () =>
     new LabError('command/timeout', `${node.node} has sent nothing of the file for ${stallTimeoutMs / 1000} s.`);
   const output: Readable = new Readable({
     highWaterMark: 2 ** 19,
     read: () => {
-      stall = setTimeout(() => output.destroy(stalled()), stallTimeoutMs).unref();
+      stallTimer = setTimeout(() => output.destroy(createStallError()), stallTimeoutMs).unref();
       attached.resume();
     },
   });
   attached.onError((bytes) => (stderr = (stderr + Buffer.from(bytes).toString()).slice(-4000)));
   attached.onData((bytes) => {
-    clearTimeout(stall);
+    clearTimeout(stallTimer);
     if (!output.push(Buffer.from(bytes))) attached.pause();
   });
   attached.onEnd((code) => {
-    clearTimeout(stall);
+    clearTimeout(stallTimer);
     exitCode = code;
     output.push(null);
   });
   try {
     yield* output;
   } finally {
-    clearTimeout(stall);
+    clearTimeout(stallTimer);
     if (exitCode === undefined) await attached.kill();
   }
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
@@ -55,9 +55,9 @@ export async function* streamOutput(
     throw new LabError('command/failed', `The file could not be read on ${node.node}.`, { detail: stderr });
 }
 
-/** Writes a file that all users of the node can read. It only appears when it is complete. @throws LabError */
-export async function streamIntoNode(place: CopyPlace, path: string, content: ByteChunks): Promise<void> {
-  const copy = await CopyIn.start(place, { path, name: '.' });
+/** Writes a world-readable file in a node. The file appears only once it is complete. @throws LabError */
+export async function streamIntoNode(endpoint: CopyPlace, path: string, content: ByteChunks): Promise<void> {
+  const copy = await CopyIn.start(endpoint, { path, name: '.' });
   try {
     await copy.send(copyFrame('F', 0o644));
     for await (const bytes of content) await copy.send(copyFrame('B', 0, bytes));

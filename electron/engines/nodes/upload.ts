@@ -3,46 +3,52 @@ import type { UploadPart } from '../../../shared/model/upload.ts';
 import { copyFrame } from './copy-frames.ts';
 import type { CopyIn } from './copy-in.ts';
 
-/** Turns the parts that a page sends into the copy of a folder's contents. Only one part is in memory at a time. */
+/**
+ * One upload from the user interface into a folder of a node. It converts the parts that the page sends into copy
+ * frames, and holds only one part in memory at a time.
+ */
 export class Upload {
   readonly #folders = new Set<string>();
-  /** Bytes that the present file still lacks. */
-  #missing = 0;
+  /** The bytes still expected for the current file. */
+  #remainingBytes = 0;
 
   constructor(private readonly copy: CopyIn) {}
 
-  /** Resolves when the node has room for more. @throws LabError */
+  /** Forwards one part, and resolves when the node can accept more. @throws LabError */
   async write({ entry, base64 }: Omit<UploadPart, 'id'>): Promise<void> {
     const bytes = Buffer.from(base64, 'base64');
     const frames: Buffer[] = [];
     if (entry !== undefined) {
-      this.#refuseShortFile();
-      this.#missing = entry.size ?? 0;
-      frames.push(...this.#framesOf(entry));
+      this.#assertFileComplete();
+      this.#remainingBytes = entry.size ?? 0;
+      frames.push(...this.#encodeEntry(entry));
     }
-    this.#missing -= bytes.length;
-    if (this.#missing < 0) throw new LabError('input/invalid', 'A file has more bytes than were announced.');
+    this.#remainingBytes -= bytes.length;
+    if (this.#remainingBytes < 0) throw new LabError('input/invalid', 'A file has more bytes than were announced.');
     if (bytes.length > 0) frames.push(copyFrame('B', 0, bytes));
     await this.copy.send(Buffer.concat(frames));
   }
 
-  /** Resolves when the files are in their place. @throws LabError */
+  /** Completes the upload, and resolves when the files are at their destination. @throws LabError */
   async end(): Promise<void> {
-    this.#refuseShortFile();
+    this.#assertFileComplete();
     await this.copy.end();
   }
 
-  /** The node removes what has arrived. */
+  /** Cancels the upload; the node removes what it has received. */
   cancel(): Promise<void> {
     return this.copy.cancel();
   }
 
-  #refuseShortFile(): void {
-    if (this.#missing > 0) throw new LabError('input/invalid', 'A file has fewer bytes than were announced.');
+  #assertFileComplete(): void {
+    if (this.#remainingBytes > 0) throw new LabError('input/invalid', 'A file has fewer bytes than were announced.');
   }
 
-  /** A browser tells no modes, and need not send a folder before its files. */
-  *#framesOf({ path, size }: NonNullable<UploadPart['entry']>): Generator<Buffer> {
+  /**
+   * Yields the frames that begin a file or folder (`size` is null), preceded by any parent folders not yet sent.
+   * Browsers report no modes, and need not send a folder before its files.
+   */
+  *#encodeEntry({ path, size }: NonNullable<UploadPart['entry']>): Generator<Buffer> {
     const names = path.split('/');
     for (let depth = 0; depth <= names.length - (size === null ? 0 : 1); depth++) {
       const folder = names.slice(0, depth).join('/');

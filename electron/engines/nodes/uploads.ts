@@ -8,13 +8,13 @@ import { runningNodeOf } from './running-node.ts';
 import { Upload } from './upload.ts';
 
 /**
- * Milliseconds. `part`: for a page to send the next part, and for the node to read it. `end`: to move the files to
- * their place.
+ * Timeouts. `look`: checking which names exist. `part`: the page sending the next part, and the node reading it. `end`:
+ * moving the files to their destination.
  */
-const limits = { look: 15_000, part: 60_000, end: 600_000 } as const;
+const timeoutsMs = { look: 15_000, part: 60_000, end: 600_000 } as const;
 
-/** Arguments: the folder, and the names. It prints the numbers of those that exist. */
-const look = `[ -d "$1" ] || exit 3
+/** A shell script that takes a folder and names, and prints the indexes of the names that exist in the folder. */
+const findExistingScript = `[ -d "$1" ] || exit 3
 to=$1 at=0
 shift
 for name; do
@@ -23,79 +23,86 @@ for name; do
 done`;
 
 /**
- * The files that pages are copying into nodes. An upload whose page has gone ends at a time limit, and changes nothing.
+ * Tracks the uploads from the user interface into nodes. An upload whose page has gone away times out, and changes
+ * nothing.
  */
 export class Uploads {
   readonly #open = new Map<string, { readonly upload: Upload; readonly node: string; timer?: NodeJS.Timeout }>();
 
   constructor(private readonly engine: LabListing & Pick<NodeAccess, 'exec' | 'attach' | 'copyLargeInto'>) {}
 
-  /** Those of the names that the folder has. @throws LabError 'input/*' | 'node/not-running' | 'command/failed' */
+  /**
+   * Returns those of `names` that already exist in the node's folder.
+   * @throws LabError 'input/*' | 'node/not-running' | 'command/failed'
+   */
   async existing({ lab, node, folder, names }: UploadTarget, signal: AbortSignal): Promise<readonly string[]> {
     const { id } = await runningNodeOf(this.engine, lab, node);
-    const words = ['sh', '-c', look, 'sh', folder, ...names];
-    const { exitCode, stdout, stderr } = await this.engine.exec(id, words, { timeout: limits.look, signal });
+    const argv = ['sh', '-c', findExistingScript, 'sh', folder, ...names];
+    const { exitCode, stdout, stderr } = await this.engine.exec(id, argv, { timeout: timeoutsMs.look, signal });
     if (exitCode === 3) throw new LabError('input/invalid', `${node} has no folder ${folder}.`, { field: 'folder' });
     if (exitCode !== 0)
       throw new LabError('command/failed', `${folder} cannot be read on ${node}.`, { detail: stderr });
-    const places = new Set(stdout.split('\n'));
-    return names.filter((_name, at) => places.has(String(at)));
+    const existingIndexes = new Set(stdout.split('\n'));
+    return names.filter((_name, index) => existingIndexes.has(String(index)));
   }
 
-  /** @returns the id for the other calls @throws LabError 'input/unknown' | 'node/not-running' */
+  /** Starts an upload. @returns the id for the other calls @throws LabError 'input/unknown' | 'node/not-running' */
   async start({ lab, node, folder, names, replace }: UploadStart): Promise<string> {
-    const found = await runningNodeOf(this.engine, lab, node);
+    const runningNode = await runningNodeOf(this.engine, lab, node);
     const fresh = names.filter((name) => !replace.includes(name));
-    // With the dot, a folder that is gone is not created.
-    const copy = await CopyIn.start({ engine: this.engine, node: found }, { path: `${folder}/.`, name: '.', fresh });
+    // The trailing dot makes the copy fail if the folder is gone, instead of creating it.
+    const copy = await CopyIn.start(
+      { engine: this.engine, node: runningNode },
+      { path: `${folder}/.`, name: '.', fresh },
+    );
     const id = randomUUID();
     this.#open.set(id, { upload: new Upload(copy), node });
-    this.#limit(id, limits.part);
+    this.#resetTimeout(id, timeoutsMs.part);
     return id;
   }
 
-  /** @throws LabError, which ends the upload */
+  /** Forwards one part of an upload. @throws LabError, which cancels the upload */
   async write({ id, ...part }: UploadPart): Promise<void> {
-    await this.#use(id, limits.part, (upload) => upload.write(part));
+    await this.#runWithTimeout(id, timeoutsMs.part, (upload) => upload.write(part));
   }
 
-  /** @throws LabError */
+  /** Completes an upload. @throws LabError */
   async end(id: string): Promise<void> {
-    await this.#use(id, limits.end, (upload) => upload.end());
+    await this.#runWithTimeout(id, timeoutsMs.end, (upload) => upload.end());
     clearTimeout(this.#open.get(id)?.timer);
     this.#open.delete(id);
   }
 
-  /** Does nothing if it has ended. */
+  /** Cancels an upload. Does nothing if it has already ended. */
   async cancel(id: string): Promise<void> {
-    const open = this.#open.get(id);
+    const entry = this.#open.get(id);
     this.#open.delete(id);
-    clearTimeout(open?.timer);
-    await open?.upload.cancel();
+    clearTimeout(entry?.timer);
+    await entry?.upload.cancel();
   }
 
-  /** @param onLate called at the time limit */
-  #limit(id: string, limit: number, onLate = () => {}): void {
-    const open = this.#open.get(id);
-    if (open === undefined) return;
-    clearTimeout(open.timer);
-    open.timer = setTimeout(() => {
-      onLate();
+  /** Restarts the timer that cancels an upload. @param onTimeout called when it expires */
+  #resetTimeout(id: string, timeoutMs: number, onTimeout = () => {}): void {
+    const entry = this.#open.get(id);
+    if (entry === undefined) return;
+    clearTimeout(entry.timer);
+    entry.timer = setTimeout(() => {
+      onTimeout();
       void this.cancel(id);
-    }, limit).unref();
+    }, timeoutMs).unref();
   }
 
-  async #use(id: string, limit: number, work: (upload: Upload) => Promise<void>): Promise<void> {
-    const open = this.#open.get(id);
-    if (open === undefined) throw new LabError('input/unknown', 'The copy was interrupted. Nothing was changed.');
+  async #runWithTimeout(id: string, timeoutMs: number, work: (upload: Upload) => Promise<void>): Promise<void> {
+    const entry = this.#open.get(id);
+    if (entry === undefined) throw new LabError('input/unknown', 'The copy was interrupted. Nothing was changed.');
     try {
       await new Promise<void>((resolve, reject) => {
-        const late = `${open.node} did not go on with the copy for ${limit / 1000} s.`;
-        this.#limit(id, limit, () => reject(new LabError('command/timeout', late)));
-        work(open.upload).then(resolve, reject);
+        const timeoutMessage = `${entry.node} did not go on with the copy for ${timeoutMs / 1000} s.`;
+        this.#resetTimeout(id, timeoutMs, () => reject(new LabError('command/timeout', timeoutMessage)));
+        work(entry.upload).then(resolve, reject);
       });
     } catch (error) {
-      // The engine may not respond either.
+      // The cancellation is not awaited, because the engine may be unresponsive too.
       void this.cancel(id);
       throw error;
     }

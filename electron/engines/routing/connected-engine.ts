@@ -6,35 +6,46 @@ import { accessThrough, forward } from './forward.ts';
 import type { LabStore } from './lab-store.ts';
 import type { EngineTarget } from '../target.ts';
 
-const nothing: Found = { nodes: [], networks: [], missing: [] };
+const emptyListing: Found = { nodes: [], networks: [], missing: [] };
 
-/** Nodes that are created, started, stopped or removed at once. With fifty, each call would miss its time limit. */
-const nodesAtOnce = 10;
+/**
+ * How many nodes are created, started, stopped or removed concurrently. With fifty at once, every call would time out.
+ */
+const maxConcurrentNodeCalls = 10;
 
-/** An engine in use. */
+/**
+ * One engine that is in use. It combines the `EngineWatch` that maintains the connection with the last known listing of
+ * the engine's labs.
+ */
 export class ConnectedEngine {
   /**
-   * Stays valid when the connection is lost and made again, so a run that failed meanwhile can be retried. Without a
-   * connection, calls throw `engine/unreachable` or `engine/denied`, `list` says so in `missing`, and `events` waits.
+   * A proxy that stays valid across reconnections, so that a run that failed in between can be retried. Without a
+   * connection, calls throw `engine/unreachable` or `engine/denied`, `list` reports it in `missing`, and `events`
+   * waits.
    */
   readonly engine: Engine;
   #last: Found;
-  /** Until all of its labs are known, storing `last` would forget the others. */
-  #isWhole: boolean;
-  /** Names of its labs that do not count, because an engine before this one has labs with the same names. */
+  /**
+   * Whether `last` covers all of the engine's labs. A partial listing is not stored, because that would drop the other
+   * labs.
+   */
+  #isComplete: boolean;
+  /**
+   * The names of this engine's labs that are hidden because an engine of higher priority has labs with the same names.
+   */
   hidden: readonly string[] = [];
 
   constructor(
     readonly watch: EngineWatch,
     private readonly kept: LabStore | null = null,
-    last = nothing,
+    last = emptyListing,
   ) {
-    this.engine = this.#lastingEngine();
+    this.engine = this.#createReconnectingProxy();
     this.#last = last;
-    this.#isWhole = last !== nothing;
+    this.#isComplete = last !== emptyListing;
   }
 
-  /** Also while the engine does not respond; null if it was never found. */
+  /** The engine's target, even while the engine is unresponsive; null if it was never found. */
   get target(): Pick<EngineTarget, 'name' | 'title'> | null {
     return this.watch.found?.target ?? null;
   }
@@ -43,66 +54,69 @@ export class ConnectedEngine {
     return this.watch.current().state === 'ready';
   }
 
-  /** What the engine had when it last responded. */
+  /** The nodes and networks that the engine had when it last responded. */
   get last(): Found {
     return this.#last;
   }
 
   /**
-   * @param askedAt when the engine was asked, in milliseconds
-   * @param isListing whether it was asked for all of its labs. Otherwise `found` is a change of `last`
+   * Updates the last known listing, and stores it on disk for later processes.
+   * @param requestedAt when the engine was queried
+   * @param isListing whether all of its labs were listed. Otherwise `found` is `last` with a partial update
    */
-  keep(found: Found, askedAt: number, isListing = false): void {
+  keep(found: Found, requestedAt: number, isListing = false): void {
     this.#last = found;
-    this.#isWhole ||= isListing;
-    // Snapshots of destroyed labs are also a reason to ask this engine next time.
+    this.#isComplete ||= isListing;
+    // Snapshots of destroyed labs are also a reason for the next process to query this engine.
     const hasSnapshots = async () => (await this.engine.snapshots.list()).length > 0;
-    if (this.target !== null && this.#isWhole) this.kept?.write(this.target.name, found, askedAt, hasSnapshots);
+    if (this.target !== null && this.#isComplete) this.kept?.write(this.target.name, found, requestedAt, hasSnapshots);
   }
 
-  /** The next process does not ask this engine. */
+  /** Clears the stored listing, so that the next process does not query this engine. */
   forget(): void {
-    if (this.target !== null) this.kept?.write(this.target.name, nothing, Date.now());
+    if (this.target !== null) this.kept?.write(this.target.name, emptyListing, Date.now());
   }
 
-  /** Whether both are ways to the same engine. */
+  /** Checks whether both connections lead to the same engine. */
   isSame({ watch, target }: ConnectedEngine): boolean {
     const identity = this.watch.found?.identity;
     if (target === null || this.target === null) return false;
     return target.name === this.target.name || (identity !== undefined && watch.found?.identity === identity);
   }
 
-  #lastingEngine(): Engine {
+  #createReconnectingProxy(): Engine {
     const { watch } = this;
-    const now = () => watch.engine();
-    const inTurn = pLimit(nodesAtOnce);
+    const currentEngine = () => watch.engine();
+    const limit = pLimit(maxConcurrentNodeCalls);
     return {
       get traits() {
-        return now().traits;
+        return currentEngine().traits;
       },
       health: () => watch.look(),
-      list: async (lab) => (this.isReady ? now().list(lab) : { ...nothing, missing: [watch.current().message] }),
-      look: async (id) => now().look(id),
+      list: async (lab) =>
+        this.isReady ? currentEngine().list(lab) : { ...emptyListing, missing: [watch.current().message] },
+      look: async (id) => currentEngine().look(id),
       events: async (onEvent, onEnd, signal) => (await watch.whenReady(signal)).events(onEvent, onEnd, signal),
-      ...accessThrough(now),
-      images: forward(() => now().images),
-      networks: forward(() => now().networks, {
-        // The first part of every lab.
+      ...accessThrough(currentEngine),
+      images: forward(() => currentEngine().images),
+      networks: forward(() => currentEngine().networks, {
+        // A network is the first object of every lab, so this is where the store learns that the engine is about to
+        // have one.
         create: async (spec, signal) => {
           if (this.target !== null) await this.kept?.expectLab(this.target.name);
-          return now().networks.create(spec, signal);
+          return currentEngine().networks.create(spec, signal);
         },
       }),
-      nodes: forward(() => now().nodes, {
-        create: (spec, signal) => inTurn(() => now().nodes.create(spec, signal)),
-        start: (id, onCommand) => inTurn(() => now().nodes.start(id, onCommand)),
-        stop: (id, graceSeconds) => inTurn(() => now().nodes.stop(id, graceSeconds)),
-        remove: (id, options) => inTurn(() => now().nodes.remove(id, options)),
+      nodes: forward(() => currentEngine().nodes, {
+        create: (spec, signal) => limit(() => currentEngine().nodes.create(spec, signal)),
+        start: (id, onCommand) => limit(() => currentEngine().nodes.start(id, onCommand)),
+        stop: (id, graceSeconds) => limit(() => currentEngine().nodes.stop(id, graceSeconds)),
+        remove: (id, options) => limit(() => currentEngine().nodes.remove(id, options)),
       }),
-      links: forward(() => now().links),
-      sidecars: forward(() => now().sidecars),
-      volumes: forward(() => now().volumes),
-      snapshots: forward(() => now().snapshots),
+      links: forward(() => currentEngine().links),
+      sidecars: forward(() => currentEngine().sidecars),
+      volumes: forward(() => currentEngine().volumes),
+      snapshots: forward(() => currentEngine().snapshots),
       close: () => void watch.close(),
     };
   }

@@ -17,31 +17,31 @@ import type { Detected, EngineTarget, TargetSource } from '../target.ts';
 import { allTargets } from '../discovery/targets.ts';
 
 /**
- * Milliseconds that a search waits for engines which had labs before. Later their labs are shown as unreachable until
- * they respond.
+ * How long discovery waits for engines that had labs before. After that, their labs are shown as unreachable until they
+ * respond.
  */
-const keptTimeout = 10_000;
+const storedEngineTimeoutMs = 10_000;
 
 /**
- * The engines in use: the main one, which is the first that a search found, and those that responded to the same
- * search, have labs, or were chosen since. Usually there is one.
+ * Manages the set of engines in use, which usually has one member. The main engine is the first that discovery found.
+ * The others responded to the same discovery, have labs from an earlier process, or were selected later with `--on`.
  */
 export class EngineTargets {
   readonly #main: ConnectedEngine;
   readonly #host: Host;
   readonly #allTargets: () => Promise<readonly EngineTarget[]>;
-  readonly #kept: LabStore | null;
+  readonly #labStore: LabStore | null;
   #others: readonly ConnectedEngine[] = [];
-  /** The engines at the last change, and whether they responded. */
-  #before: ReadonlyMap<ConnectedEngine, boolean> = new Map();
+  /** The engines at the last change, and whether each was ready. */
+  #previousReadiness: ReadonlyMap<ConnectedEngine, boolean> = new Map();
   #opening: Promise<void> | null = null;
   readonly #healthListeners = new Set<(health: EngineHealth) => void>();
-  readonly #moreListeners = new Set<() => void>();
+  readonly #availabilityListeners = new Set<() => void>();
   readonly #connecting = new Map<string, Promise<ConnectedEngine>>();
 
   /**
-   * @param options `main`: how the main engine is found. `kept`: the labs of earlier processes, whose engines are
-   *   asked, too
+   * @param options `main`: discovers the main engine. `kept`: the store of labs seen by earlier processes, whose
+   *   engines are queried too
    */
   constructor(
     options: {
@@ -54,7 +54,7 @@ export class EngineTargets {
     const { main = new EngineWatch(), kept = null, host = thisHost(), targets = allTargets } = options;
     this.#host = host;
     this.#allTargets = () => targets(host);
-    this.#kept = kept;
+    this.#labStore = kept;
     this.#main = new ConnectedEngine(main, kept);
     let before: Detected | null = null;
     main.onChange(() => {
@@ -70,15 +70,12 @@ export class EngineTargets {
     return this.#main.engine;
   }
 
-  /** The main one first. */
+  /** All engines in use, starting with the main one. */
   get inUse(): readonly ConnectedEngine[] {
     return [this.#main, ...this.#others];
   }
 
-  /**
-   * The engine for new labs if nothing else is chosen: the main one, or while it does not respond, the first other
-   * container engine.
-   */
+  /** The default engine for new labs: the main one or, while that is unresponsive, the first other container engine. */
   get preferred(): ConnectedEngine {
     return this.#containerEngines[0] ?? this.#main;
   }
@@ -87,18 +84,21 @@ export class EngineTargets {
     return this.inUse.filter(({ isReady, engine }) => isReady && runsContainers(engine.traits));
   }
 
-  /** See `Engines.alternatives`. Docker is asked again, since it may have been started after the search. */
+  /**
+   * Finds other local container engines that could run a lab; see `Engines.alternatives`. Docker is probed again, since
+   * it may have been started after discovery.
+   */
   async alternatives(): Promise<Alternatives> {
     if (await hasChosenEngine(this.#host)) return { others: [], dockerFix: null };
     const { preferred } = this;
     const dockerFix = preferred.engine.traits.kind === 'podman' ? await this.#useDocker() : null;
-    // An engine that is only in use for its labs can be on another machine.
+    // Exclude remote engines, which can be in use only because they have labs.
     const isLocal = ({ target }: ConnectedEngine) => knownSockets(this.#host).some((one) => one.place === target?.name);
     const others = this.#containerEngines.filter((connected) => connected !== preferred && isLocal(connected));
     return { others: others.map(({ engine }) => engine), dockerFix };
   }
 
-  /** @returns `Alternatives.dockerFix` */
+  /** Tries to connect to Docker. @returns the fix if Docker is installed but unusable, or else null */
   async #useDocker(): Promise<string | null> {
     try {
       await this.at('docker');
@@ -109,62 +109,64 @@ export class EngineTargets {
     }
   }
 
-  /** The health of the preferred engine, with notes about labs that are hidden. */
+  /** Returns the health of the preferred engine, with notes about hidden labs. */
   current(): EngineHealth {
     const health = this.preferred.watch.current();
-    const notes = [...(health.notes ?? []), ...this.inUse.flatMap(hiddenLabs)];
+    const notes = [...(health.notes ?? []), ...this.inUse.flatMap(describeHiddenLabs)];
     return notes.length === 0 ? health : { ...health, notes };
   }
 
-  /** Checks all engines, or searches for one. Returns the health of the preferred one. */
+  /** Checks the health of all engines, running discovery if necessary. Returns the health of the preferred one. */
   look(): Promise<EngineHealth> {
-    return this.#lookAt(this.inUse);
+    return this.#checkEngines(this.inUse);
   }
 
-  /** Like {@link look}, without those that have responded and whose events have not ended since. */
+  /**
+   * Like {@link checkAll}, but skips engines that are ready, i.e. that responded and whose event stream is still open.
+   */
   find(): Promise<EngineHealth> {
-    return this.#lookAt(this.inUse.filter(({ isReady }) => !isReady));
+    return this.#checkEngines(this.inUse.filter(({ isReady }) => !isReady));
   }
 
-  async #lookAt(engines: readonly ConnectedEngine[]): Promise<EngineHealth> {
+  async #checkEngines(engines: readonly ConnectedEngine[]): Promise<EngineHealth> {
     await Promise.all(engines.map(({ watch }) => watch.look()));
-    await (this.#opening ??= this.#openKept());
+    await (this.#opening ??= this.#connectStoredEngines());
     return this.current();
   }
 
-  /** Resolves when the engines that had labs before were asked. Immediately if no search has begun. */
+  /** Resolves once the engines that had labs before have been queried, or immediately if discovery has not begun. */
   async opened(): Promise<void> {
     await this.#opening;
   }
 
   /**
-   * Calls the listener at each change of the health of an engine, with that of the preferred one. Returns a function
-   * that removes it.
+   * Calls the listener whenever the health of any engine changes, with the health of the preferred one. Returns a
+   * function that unsubscribes.
    */
   onChange(listener: (health: EngineHealth) => void): () => void {
     this.#healthListeners.add(listener);
     return () => this.#healthListeners.delete(listener);
   }
 
-  /** Calls the listener when there is another engine, or one responds again. Returns a function that removes it. */
+  /** Calls the listener when an engine is added, or one responds again. Returns a function that unsubscribes. */
   onMore(listener: () => void): () => void {
-    this.#moreListeners.add(listener);
-    return () => this.#moreListeners.delete(listener);
+    this.#availabilityListeners.add(listener);
+    return () => this.#availabilityListeners.delete(listener);
   }
 
-  /** Resolves as soon as an engine responds. Rejects when the signal fires. */
+  /** Resolves as soon as any engine responds. Rejects when the signal aborts. */
   async whenReady(signal: AbortSignal): Promise<void> {
     const isReady = () => this.inUse.some((connected) => connected.isReady);
     if (isReady()) return;
     await new Promise<void>((resolve, reject) => {
-      const undo = this.onMore(() => {
+      const unsubscribe = this.onMore(() => {
         if (!isReady()) return;
-        undo();
+        unsubscribe();
         signal.removeEventListener('abort', stop);
         resolve();
       });
       const stop = () => {
-        undo();
+        unsubscribe();
         reject(new LabError('cancelled', 'Cancelled.'));
       };
       signal.addEventListener('abort', stop, { once: true });
@@ -173,15 +175,15 @@ export class EngineTargets {
   }
 
   /**
-   * The engine at a target. Connects to it if it is not in use yet.
+   * Returns the engine of a target, connecting to it if it is not in use yet.
    * @throws LabError 'input/unknown' | 'engine/*' with the field `on`
    */
   async at(name: string): Promise<ConnectedEngine> {
-    await this.#mainFound();
-    const known = this.inUse.find(({ target }) => target?.name === name);
-    if (known !== undefined) {
-      if (!known.isReady) throwUnlessReady(await known.watch.look());
-      return known;
+    await this.#waitForMainEngine();
+    const existing = this.inUse.find(({ target }) => target?.name === name);
+    if (existing !== undefined) {
+      if (!existing.isReady) throwUnlessReady(await existing.watch.look());
+      return existing;
     }
     const connecting = this.#connecting.get(name) ?? this.#connect(name).finally(() => this.#connecting.delete(name));
     this.#connecting.set(name, connecting);
@@ -189,38 +191,38 @@ export class EngineTargets {
   }
 
   /**
-   * The targets that users can choose, those in use first.
-   * @param check whether to connect to each, to report its health
+   * Lists the targets that users can choose, with those in use first.
+   * @param check whether to connect to each and report its health
    */
   async list(check: boolean): Promise<readonly PlaceInfo[]> {
-    await this.#mainFound();
+    await this.#waitForMainEngine();
     const used = this.inUse.flatMap(({ target }) => target ?? []);
     const unused = (await this.#allTargets()).filter(({ name }) => used.every((one) => one.name !== name));
     const offered = await Promise.all(unused.map(async (target) => (await target.isOffered?.()) ?? true));
-    const all = [...used, ...unused.filter((_place, index) => offered[index])];
+    const choices = [...used, ...unused.filter((_target, index) => offered[index])];
     return Promise.all(
-      all.map(async ({ name, title }) => ({
+      choices.map(async ({ name, title }) => ({
         name,
         title,
         isDefault: name === this.preferred.target?.name,
-        ...(check ? { health: await this.#healthOf(name) } : {}),
+        ...(check ? { health: await this.#checkTargetHealth(name) } : {}),
       })),
     );
   }
 
   /**
-   * Forgets the engines that were removed from this machine, e.g. their Docker context. Returns the names of the labs
-   * that they had.
+   * Forgets the engines that were removed from this machine, e.g. by deleting their Docker context. Returns the names
+   * of the labs that they had.
    */
   async forgetRemoved(): Promise<readonly string[]> {
     const targets = await this.#allTargets();
-    const isThere = await Promise.all(
+    const stillExists = await Promise.all(
       this.#others.map(async ({ isReady, target }) => {
-        const known = targets.find(({ name }) => name === target?.name);
-        return isReady || (known !== undefined && ((await known.isOffered?.()) ?? true));
+        const configured = targets.find(({ name }) => name === target?.name);
+        return isReady || (configured !== undefined && ((await configured.isOffered?.()) ?? true));
       }),
     );
-    const removed = this.#others.filter((_connected, index) => isThere[index] === false);
+    const removed = this.#others.filter((_connected, index) => stillExists[index] === false);
     const labs = removed.flatMap(({ last }) => [...last.nodes, ...last.networks].map(({ lab }) => lab));
     for (const connected of removed) connected.forget();
     this.#others = this.#others.filter((connected) => !removed.includes(connected));
@@ -229,28 +231,28 @@ export class EngineTargets {
   }
 
   async close(): Promise<void> {
-    this.#moreListeners.clear();
-    await this.#kept?.written();
+    this.#availabilityListeners.clear();
+    await this.#labStore?.written();
     await Promise.all(this.inUse.map(({ watch }) => watch.close()));
   }
 
-  /** Until then, it is not known at which target the main engine is. */
-  async #mainFound(): Promise<void> {
+  /** Waits for the first discovery, before which the target of the main engine is unknown. */
+  async #waitForMainEngine(): Promise<void> {
     if (this.#main.watch.current().state === 'looking') await this.#main.watch.look();
   }
 
-  /** Asks the engines that had labs when another process last used them. */
-  async #openKept(): Promise<void> {
-    const kept = (await this.#kept?.read()) ?? new Map<string, Found>();
-    const unused = [...kept].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
+  /** Connects to the engines that had labs when another process last used them. */
+  async #connectStoredEngines(): Promise<void> {
+    const storedListings = (await this.#labStore?.read()) ?? new Map<string, Found>();
+    const unused = [...storedListings].filter(([name]) => this.inUse.every(({ target }) => target?.name !== name));
     if (unused.length === 0) return;
     const targets = await this.#allTargets();
     const searches = unused.map(async ([name, last]) => {
-      const target = targets.find((one) => one.name === name) ?? removedTarget(name);
+      const target = targets.find((one) => one.name === name) ?? createRemovedTarget(name);
       const connect = () => this.#connectTo(target);
       const unknown = { health: looking, engine: null, target, again: connect, close: () => Promise.resolve() };
-      const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#kept, last);
-      await withFallback(connected.watch.keepLooking(), keptTimeout, undefined, { ref: false });
+      const connected = new ConnectedEngine(new EngineWatch(connect, unknown), this.#labStore, last);
+      await withFallback(connected.watch.keepLooking(), storedEngineTimeoutMs, undefined, { ref: false });
       this.#use(connected);
     });
     await Promise.all(searches);
@@ -259,7 +261,7 @@ export class EngineTargets {
   async #connect(name: string): Promise<ConnectedEngine> {
     const targets = await this.#allTargets();
     const target = targets.find((one) => one.name === name);
-    if (target === undefined) throw unknownTarget(name, [...new Set(targets.map((one) => one.name))]);
+    if (target === undefined) throw createUnknownTargetError(name, [...new Set(targets.map((one) => one.name))]);
     const detected = await this.#connectTo(target);
     throwUnlessReady(detected.health);
     return this.#add(detected);
@@ -270,20 +272,20 @@ export class EngineTargets {
     return { ...detected, target, again: detected.again ?? (() => this.#connectTo(target)) };
   }
 
-  /** Does not keep the connection to an engine that is not in use. */
-  async #healthOf(name: string): Promise<EngineHealth> {
+  /** Checks the health of a target. The connection to an engine that is not in use is closed again. */
+  async #checkTargetHealth(name: string): Promise<EngineHealth> {
     const connected = this.inUse.find(({ target }) => target?.name === name);
     if (connected !== undefined) return connected.watch.look();
-    const target = (await this.#allTargets()).find((one) => one.name === name) ?? removedTarget(name);
+    const target = (await this.#allTargets()).find((one) => one.name === name) ?? createRemovedTarget(name);
     if (target.look !== undefined) return target.look();
     const { health, close } = await target.connect(this.#main.engine.images);
     await close();
     return health;
   }
 
-  /** Returns the one in use if this is another way to the same engine. */
+  /** Adds a discovered engine. If it is another route to an engine already in use, returns that one instead. */
   #add(detected: Detected): ConnectedEngine {
-    const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#kept);
+    const connected = new ConnectedEngine(new EngineWatch(() => Promise.resolve(detected), detected), this.#labStore);
     const same = this.inUse.find((one) => one.isSame(connected));
     if (same === undefined) this.#use(connected);
     else void connected.watch.close();
@@ -297,21 +299,21 @@ export class EngineTargets {
   }
 
   #changed(): void {
-    const doubles = this.#others.filter((one) => this.inUse.find((connected) => connected.isSame(one)) !== one);
-    this.#others = this.#others.filter((one) => !doubles.includes(one));
-    for (const { watch } of doubles) void watch.close();
-    const before = this.#before;
-    this.#before = new Map(this.inUse.map((connected) => [connected, connected.isReady]));
-    const hasMore = this.inUse.some(
+    const duplicates = this.#others.filter((one) => this.inUse.find((connected) => connected.isSame(one)) !== one);
+    this.#others = this.#others.filter((one) => !duplicates.includes(one));
+    for (const { watch } of duplicates) void watch.close();
+    const before = this.#previousReadiness;
+    this.#previousReadiness = new Map(this.inUse.map((connected) => [connected, connected.isReady]));
+    const hasNewEngine = this.inUse.some(
       (connected) => !before.has(connected) || (connected.isReady && !before.get(connected)),
     );
-    // First, so that a listener that asks for all labs gets those of the new engine.
-    if (hasMore) for (const listener of [...this.#moreListeners]) listener();
+    // Notify these listeners first, so that a health listener that lists all labs gets those of the new engine.
+    if (hasNewEngine) for (const listener of [...this.#availabilityListeners]) listener();
     for (const listener of [...this.#healthListeners]) listener(this.current());
   }
 }
 
-function hiddenLabs({ hidden, target }: ConnectedEngine): readonly EngineNote[] {
+function describeHiddenLabs({ hidden, target }: ConnectedEngine): readonly EngineNote[] {
   if (hidden.length === 0 || target === null) return [];
   const message = `${target.title} has another lab named ${hidden.join(', ')}, which is not shown.`;
   const variable = ['docker', 'podman'].includes(target.name) ? 'QUORATE_ENGINE' : 'DOCKER_CONTEXT';
@@ -320,8 +322,8 @@ function hiddenLabs({ hidden, target }: ConnectedEngine): readonly EngineNote[] 
   ];
 }
 
-/** E.g. a Docker context that was removed, but had labs. */
-function removedTarget(name: string): EngineTarget {
+/** Creates a placeholder for a target that had labs but no longer exists, e.g. a deleted Docker context. */
+function createRemovedTarget(name: string): EngineTarget {
   const message = `There is no engine named ${name} any more.`;
   const health: EngineHealth = { ...looking, state: 'missing', message };
   return {
@@ -341,10 +343,10 @@ function throwUnlessReady(health: EngineHealth): void {
   });
 }
 
-function unknownTarget(name: string, names: readonly string[]): LabError {
-  const near = didYouMean(name, names);
+function createUnknownTargetError(name: string, names: readonly string[]): LabError {
+  const suggestion = didYouMean(name, names);
   return new LabError('input/unknown', `There is no engine named "${name}".`, {
     field: 'on',
-    fix: near === null ? `Available engines: ${names.join(', ')}.` : `Did you mean ${near}?`,
+    fix: suggestion === null ? `Available engines: ${names.join(', ')}.` : `Did you mean ${suggestion}?`,
   });
 }

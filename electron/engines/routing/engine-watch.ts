@@ -6,15 +6,15 @@ import { looking } from '../discovery/explain-failure.ts';
 import type { Detected } from '../target.ts';
 
 /**
- * Milliseconds between searches after the connection to an engine was lost. After the last one, the user has to start a
- * search.
+ * The delays between discovery attempts after the connection to an engine was lost. After the last one, the user has to
+ * trigger discovery.
  */
-const retries = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
+const retryDelaysMs = [500, 1000, 2000, 4000, 8000, 15_000, 30_000, 60_000, 60_000, 60_000];
 
 /**
- * Keeps track of one engine. The search starts with the first `look`, and until it has finished the health is
- * `looking`, so nothing has to wait for it at startup. When the engine's event stream ends, the same engine is searched
- * for again for some minutes.
+ * Maintains the connection to one engine and tracks its health. Discovery starts with the first `check`, and until it
+ * has finished the health state is `looking`, so nothing has to wait for it at startup. When the engine's event stream
+ * closes, discovery of the same engine is retried for some minutes.
  */
 export class EngineWatch {
   private health: EngineHealth = looking;
@@ -26,32 +26,35 @@ export class EngineWatch {
   private readonly listeners = new Set<(health: EngineHealth) => void>();
 
   /**
-   * @param detect searches for an engine; tests pass their own
-   * @param found what another search has already found
+   * @param detect discovers an engine; tests pass their own
+   * @param found the result of a discovery that has already run
    */
   constructor(
     private readonly detect: () => Promise<Detected> = () => detectEngine(),
     found?: Detected,
   ) {
-    if (found !== undefined) this.take(found);
+    if (found !== undefined) this.adopt(found);
   }
 
   current(): EngineHealth {
     return this.health;
   }
 
-  /** Where the engine is, also after it was lost. Null if it was never found. */
+  /** The last discovery result that had a target, even after the engine was lost. Null if it was never found. */
   get found(): Detected | null {
     return this.last;
   }
 
-  /** The current engine. @throws LabError 'engine/unreachable' | 'engine/denied' with the fix while there is none */
+  /**
+   * Returns the current engine.
+   * @throws LabError 'engine/unreachable' | 'engine/denied' with the fix while there is none
+   */
   engine(): Engine {
     if (this.detected?.engine) return this.detected.engine;
     throw notReady(this.health);
   }
 
-  /** Checks the current engine, or searches for one. Simultaneous calls share one search. */
+  /** Checks the health of the current engine, or runs discovery if there is none. Concurrent calls share one check. */
   look(): Promise<EngineHealth> {
     this.searching ??= this.search().finally(() => {
       this.searching = null;
@@ -59,30 +62,30 @@ export class EngineWatch {
     return this.searching;
   }
 
-  /** The same, and if there is no engine, searches again for some minutes. */
+  /** Like {@link check}, but if no engine is ready, keeps retrying in the background for some minutes. */
   async keepLooking(attempt = 0): Promise<EngineHealth> {
     const health = await this.look();
-    const pause = retries[attempt];
-    if (health.state !== 'ready' && pause !== undefined && !this.closed)
-      this.retry = setTimeout(() => void this.keepLooking(attempt + 1), pause).unref();
+    const delayMs = retryDelaysMs[attempt];
+    if (health.state !== 'ready' && delayMs !== undefined && !this.closed)
+      this.retry = setTimeout(() => void this.keepLooking(attempt + 1), delayMs).unref();
     return health;
   }
 
-  /** Calls the listener at each change of the health. Returns a function that removes it. */
+  /** Calls the listener at each change of the health. Returns a function that unsubscribes. */
   onChange(listener: (health: EngineHealth) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  /** Resolves with the engine as soon as there is one. Rejects when the signal fires. */
+  /** Resolves with the engine as soon as there is one. Rejects when the signal aborts. */
   async whenReady(signal: AbortSignal): Promise<Engine> {
     if (this.detected?.engine) return this.detected.engine;
     return new Promise((resolve, reject) => {
       const done = () => {
-        undo();
+        unsubscribe();
         signal.removeEventListener('abort', stop);
       };
-      const undo = this.onChange(() => {
+      const unsubscribe = this.onChange(() => {
         if (!this.detected?.engine) return;
         done();
         resolve(this.detected.engine);
@@ -101,7 +104,7 @@ export class EngineWatch {
     this.closed = true;
     if (this.retry !== null) clearTimeout(this.retry);
     await this.searching?.catch(() => undefined);
-    // While the health is `ready`, callers such as `list` expect an engine.
+    // Reset the health first, because callers such as `list` expect an engine while it is `ready`.
     this.health = looking;
     await this.closeEngine();
   }
@@ -110,21 +113,21 @@ export class EngineWatch {
     if (this.detected?.engine) {
       const health = await this.detected.engine.health();
       if (health.state === 'ready') return this.setHealth({ ...health, tried: this.health.tried });
-      // There is no engine during the search, so the health must not stay `ready`.
+      // There is no engine during discovery, so the health must not stay `ready`.
       this.setHealth(looking);
       await this.closeEngine();
     }
-    // Another engine does not have the labs of the one that was lost.
+    // Search for the same engine again, since a different one would not have its labs.
     const detected = await (this.last?.again ?? this.detect)();
     if (this.closed) {
       await detected.close();
       return this.health;
     }
-    this.take(detected);
+    this.adopt(detected);
     return this.setHealth(detected.health);
   }
 
-  private take(detected: Detected): void {
+  private adopt(detected: Detected): void {
     this.detected = detected;
     this.health = detected.health;
     if (detected.target !== undefined) this.last = detected;
@@ -132,11 +135,11 @@ export class EngineWatch {
   }
 
   private watchForLoss(engine: Engine): void {
-    const lost = () => void this.lost(engine);
+    const lost = () => void this.handleLoss(engine);
     engine.events(() => undefined, lost, new AbortController().signal).catch(lost);
   }
 
-  private async lost(engine: Engine): Promise<void> {
+  private async handleLoss(engine: Engine): Promise<void> {
     if (!this.closed && this.detected?.engine === engine) await this.keepLooking();
   }
 

@@ -5,50 +5,52 @@ import { accessThrough } from './forward.ts';
 import { LabTargets } from './lab-targets.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
-/** Milliseconds until events are followed again after that failed for one of several engines. */
-const retryAfter = 1000;
+/** The delay before events are subscribed to again after that failed for one of several engines. */
+const resubscribeDelayMs = 1000;
 
 /**
- * Reads the engines in use as one. Without an engine, calls throw `engine/unreachable` or `engine/denied`, `list` says
- * so in `missing`, and `events` waits for one. `events` also end when there is another engine, so a caller whose events
- * ended (`onEnd`) calls `events` again and then lists everything.
+ * Combines all engines in use into one `Engines`, which merges their listings and events and routes each call to the
+ * engine that has the lab or node.
+ * Without an engine, calls throw `engine/unreachable` or `engine/denied`, `list` reports it in `missing`, and `events`
+ * waits for one. An event subscription also ends when an engine is added, so after `onEnd` a caller should call
+ * `events` again and then list everything.
  */
 export function joinEngines(targets: EngineTargets): Engines {
-  const known = new LabTargets(() => targets.inUse.length > 1);
-  const nothing: Found = { nodes: [], networks: [], missing: [] };
+  const labIndex = new LabTargets(() => targets.inUse.length > 1);
+  const emptyListing: Found = { nodes: [], networks: [], missing: [] };
 
   const listAll = async (): Promise<Found> => {
-    const askedAt = Date.now();
-    const answers = await Promise.all(
+    const requestedAt = Date.now();
+    const responses = await Promise.all(
       targets.inUse.map(async (connected) => ({ connected, found: await connected.engine.list() })),
     );
-    if (answers.every(({ found }) => found.missing.length > 0))
-      return { ...nothing, missing: answers.flatMap(({ found }) => found.missing) };
-    // One after the other: the first engine with a lab of that name keeps it.
-    const kept = answers.map(({ connected, found }) => known.keepAll(connected, found, askedAt));
+    if (responses.every(({ found }) => found.missing.length > 0))
+      return { ...emptyListing, missing: responses.flatMap(({ found }) => found.missing) };
+    // Order matters: if two engines have a lab of the same name, the first one wins.
+    const listings = responses.map(({ connected, found }) => labIndex.keepAll(connected, found, requestedAt));
     return {
-      ...nothing,
-      nodes: kept.flatMap(({ nodes }) => nodes),
-      networks: kept.flatMap(({ networks }) => networks),
+      ...emptyListing,
+      nodes: listings.flatMap(({ nodes }) => nodes),
+      networks: listings.flatMap(({ networks }) => networks),
     };
   };
 
-  /** The engine that has a lab; null if none has. */
+  /** Finds the engine that has a lab, or returns null if none has. */
   const findLab = async (lab: string): Promise<ConnectedEngine | null> => {
-    if (known.ofLab(lab) === undefined) await targets.opened();
+    if (labIndex.ofLab(lab) === undefined) await targets.opened();
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
-    if (known.ofLab(lab) === undefined) await listAll();
-    const connected = known.ofLab(lab) ?? null;
-    // Its engine may still be starting, e.g. Podman's service.
+    if (labIndex.ofLab(lab) === undefined) await listAll();
+    const connected = labIndex.ofLab(lab) ?? null;
+    // The lab's engine may still be starting, e.g. Podman's service.
     if (connected?.watch.current().state === 'looking') await connected.watch.look();
     return connected;
   };
 
-  const of = async (lab: string): Promise<Engine> => {
+  const getForLab = async (lab: string): Promise<Engine> => {
     const connected = await findLab(lab);
     if (connected !== null) return connected.engine;
-    // A destroyed lab can have snapshots.
+    // A destroyed lab can still have snapshots.
     for (const { engine } of targets.inUse.filter(({ isReady }) => isReady))
       if ((await engine.snapshots.list(lab)).length > 0) return engine;
     return targets.preferred.engine;
@@ -57,8 +59,8 @@ export function joinEngines(targets: EngineTargets): Engines {
   const findNode = async (id: string): Promise<ConnectedEngine> => {
     const { inUse, preferred } = targets;
     if (inUse.length === 1) return preferred;
-    if (known.ofNode(id) === undefined) await listAll();
-    return known.ofNode(id) ?? preferred;
+    if (labIndex.ofNode(id) === undefined) await listAll();
+    return labIndex.ofNode(id) ?? preferred;
   };
 
   const events = async (
@@ -73,67 +75,69 @@ export function joinEngines(targets: EngineTargets): Engines {
       stop();
       onEnd();
     };
-    const undo = targets.onMore(end);
+    const unsubscribe = targets.onMore(end);
     let retry: NodeJS.Timeout | undefined;
     const stop = () => {
       clearTimeout(retry);
-      undo();
+      unsubscribe();
       signal.removeEventListener('abort', stop);
       following.abort();
     };
     signal.addEventListener('abort', stop, { once: true });
-    const follow = targets.inUse
+    const subscriptions = targets.inUse
       .filter(({ isReady }) => isReady)
       .map((connected) => {
         const send = (event: EngineEvent) => {
-          if (known.keepEvent(connected, event)) onEvent(event);
+          if (labIndex.keepEvent(connected, event)) onEvent(event);
         };
         return connected.engine.events(send, end, following.signal);
       });
-    const failures = (await Promise.allSettled(follow)).filter((result) => result.status === 'rejected');
+    const failures = (await Promise.allSettled(subscriptions)).filter((result) => result.status === 'rejected');
     if (failures.length === 0) return;
-    if (failures.length < follow.length) {
-      retry = setTimeout(end, retryAfter).unref();
+    if (failures.length < subscriptions.length) {
+      retry = setTimeout(end, resubscribeDelayMs).unref();
       return;
     }
     stop();
     throw failures[0]?.reason;
   };
 
-  const everywhere = async <T>(ask: (engine: Engine) => Promise<readonly T[]>): Promise<readonly T[]> => {
+  const queryAllEngines = async <T>(query: (engine: Engine) => Promise<readonly T[]>): Promise<readonly T[]> => {
     const ready = targets.inUse.filter(({ isReady }) => isReady);
-    const asked = ready.length === 0 ? [targets.preferred] : ready;
-    return (await Promise.all(asked.map(({ engine }) => ask(engine)))).flat();
+    const queried = ready.length === 0 ? [targets.preferred] : ready;
+    return (await Promise.all(queried.map(({ engine }) => query(engine)))).flat();
   };
 
   return {
     at: async (target) => (target === undefined ? targets.preferred : await targets.at(target)).engine,
     alternatives: () => targets.alternatives(),
-    of,
+    of: getForLab,
     health: () => targets.look(),
     list: async (lab) => {
       if (lab === undefined) return listAll();
       const connected = await findLab(lab);
-      const askedAt = Date.now();
-      return connected === null ? nothing : known.keepLab(connected, lab, await connected.engine.list(lab), askedAt);
+      const requestedAt = Date.now();
+      return connected === null
+        ? emptyListing
+        : labIndex.keepLab(connected, lab, await connected.engine.list(lab), requestedAt);
     },
     look: async (id) => {
       const connected = await findNode(id);
-      const askedAt = Date.now();
+      const requestedAt = Date.now();
       const node = await connected.engine.look(id);
-      return node === null ? null : known.keepNode(connected, node, askedAt);
+      return node === null ? null : labIndex.keepNode(connected, node, requestedAt);
     },
     events,
     ...accessThrough(async (id) => (await findNode(id)).engine),
     networks: {
-      subnets: () => everywhere(({ networks }) => networks.subnets()),
-      list: () => everywhere(({ networks }) => networks.list()),
+      subnets: () => queryAllEngines(({ networks }) => networks.subnets()),
+      list: () => queryAllEngines(({ networks }) => networks.list()),
     },
     snapshots: {
       list: async (lab, options) =>
         lab === undefined
-          ? everywhere(({ snapshots }) => snapshots.list(lab, options))
-          : (await of(lab)).snapshots.list(lab, options),
+          ? queryAllEngines(({ snapshots }) => snapshots.list(lab, options))
+          : (await getForLab(lab)).snapshots.list(lab, options),
     },
   };
 }

@@ -8,15 +8,17 @@ import type { DockerApi } from '../api.ts';
 import { endWithCommand } from '../sessions.ts';
 import { createSidecar, removeSidecar, type NamedSidecar } from './containers.ts';
 
+/** A running sidecar (a helper container in a node's network namespace) with its streams. */
 export interface StartedSidecar {
   readonly attached: Attached;
-  /** Closes the streams, and leaves it running. */
+  /** Closes the streams and leaves the sidecar running. */
   detach(): void;
 }
 
 /**
- * Creates and starts a sidecar. Its streams are connected before it starts, so no output is missed.
- * @throws LabError 'node/not-running' | 'engine/*'. Nothing is left then
+ * Creates and starts a sidecar. Its streams are attached before it starts, so no output is missed. On failure, the
+ * container is removed.
+ * @throws LabError 'node/not-running' | 'engine/*'
  */
 export async function startSidecar(
   api: DockerApi,
@@ -26,18 +28,23 @@ export async function startSidecar(
   const id = await createSidecar(api, kind, spec);
   const what = `start ${spec.name}`;
   const path = `/containers/${id}`;
-  const open: (Socket | IncomingMessage)[] = [];
-  const detach = () => open.forEach((stream) => stream.destroy());
+  const openStreams: (Socket | IncomingMessage)[] = [];
+  const detach = () => openStreams.forEach((stream) => stream.destroy());
   try {
     const query = { stream: true, stdin: true, stdout: true, stderr: true };
     // Without a body the request would be chunked, and Podman would pass its last chunk to the command as input.
     const socket = await api.hijack({ method: 'POST', path: `${path}/attach`, query, file: Buffer.alloc(0), what });
-    open.push(socket);
-    // It removes itself, so its exit code cannot be asked for afterwards.
-    const exit = await api.stream({ method: 'POST', path: `${path}/wait`, query: { condition: 'next-exit' }, what });
-    open.push(exit);
+    openStreams.push(socket);
+    // The sidecar removes itself on exit, so its exit code has to be requested before it starts.
+    const waitResponse = await api.stream({
+      method: 'POST',
+      path: `${path}/wait`,
+      query: { condition: 'next-exit' },
+      what,
+    });
+    openStreams.push(waitResponse);
     let isRunning = true;
-    const code = exitCodeIn(exit).finally(() => (isRunning = false));
+    const code = readExitCode(waitResponse).finally(() => (isRunning = false));
     const attached = new AttachedStream(socket, false, { kill: () => removeSidecar(api, id), exitCode: () => code });
     await api.ask({ what }, (docker) => docker.getContainer(id).start());
     if (api.isPipe) void endWithCommand(socket, () => Promise.resolve({ running: isRunning, code: null }));
@@ -50,9 +57,9 @@ export async function startSidecar(
   }
 }
 
-/** Null if the connection ends first. */
-const exitCodeIn = (answer: IncomingMessage): Promise<number | null> =>
-  json(answer).then(
+/** Reads the exit code from the response to a `wait` request. Returns null if the connection closes first. */
+const readExitCode = (response: IncomingMessage): Promise<number | null> =>
+  json(response).then(
     (value) => (value as { readonly StatusCode?: number }).StatusCode ?? null,
     () => null,
   );

@@ -6,10 +6,13 @@ import { inspectNode } from '../list.ts';
 import { listSidecars, removeSidecar } from './containers.ts';
 import { startSidecar } from './run.ts';
 
-/** Sidecars that last as long as their caller wants them. */
+/**
+ * Creates the `EngineSidecars` of Docker and Podman, which runs helper programs such as packet captures in containers
+ * that share a node's network namespace. Each is removed when its command exits or the caller's signal aborts.
+ */
 export const dockerSidecars = (api: DockerApi, kind: 'docker' | 'podman'): EngineSidecars => ({
   run: async (spec, signal) => {
-    // Podman would start a stopped node for its sidecar.
+    // Check the state first, because Podman would start a stopped node for its sidecar.
     const state = (await inspectNode(api, spec.node.id))?.state;
     if (state !== 'running' && state !== 'paused')
       throw new LabError('node/not-running', `${spec.node.node} is not running.`);
