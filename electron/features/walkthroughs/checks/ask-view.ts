@@ -9,76 +9,87 @@ import type { Operator, ViewCondition } from './conditions.ts';
 import { equals, findIn, type Value } from './find-in-view.ts';
 import { factsOf } from './view-facts.ts';
 
-/** The answer to a check. */
+/** The result of evaluating a walkthrough check. */
 export interface Answer {
   readonly state: CheckState;
-  /** What was seen instead, or why nothing is known. Empty if the check is done. */
+  /** What was observed instead, or why the state is unknown. Empty if the check is done. */
   readonly message: string;
 }
 
 const done: Answer = { state: 'done', message: '' };
 
-/** What a condition comes to in a view of the lab. `unknown` if what it is about does not respond. */
+/**
+ * Evaluates a check's condition against a view of the lab. The result is `unknown` if the source of the value does not
+ * respond.
+ */
 export function askView(condition: ViewCondition, view: LabView): Answer {
   const { path, compare, not } = condition;
-  const silence = view.observed ? silenceOf(path[0]?.name ?? '', view) : 'The lab is not being observed.';
-  if (silence !== null) return { state: 'unknown', message: silence };
+  const unknownReason = view.observed
+    ? findUnresponsiveSource(path[0]?.name ?? '', view)
+    : 'The lab is not being observed.';
+  if (unknownReason !== null) return { state: 'unknown', message: unknownReason };
   const facts = factsOf(view);
-  const found = findIn(facts, path);
-  if (found.kind === 'silent') return { state: 'unknown', message: silentSentence(found) };
-  if (found.kind === 'missing') return not ? done : { state: 'open', message: missingSentence(found, facts) };
-  const [first, ...more] = found.values.filter((seen) =>
-    compare === null ? isThere(seen) === not : !holds(seen.value, compare.operator, compare.value),
+  const lookup = findIn(facts, path);
+  if (lookup.kind === 'silent') return { state: 'unknown', message: silentSentence(lookup) };
+  if (lookup.kind === 'missing') return not ? done : { state: 'open', message: missingSentence(lookup, facts) };
+  const [firstUnmet, ...otherUnmet] = lookup.values.filter((fieldValue) =>
+    compare === null ? exists(fieldValue) === not : !holds(fieldValue.value, compare.operator, compare.value),
   );
-  if (first === undefined) return done;
-  const others = more.length === 0 ? '' : `, and ${more.length} more ${plural(more.length, 'is', 'are')} not done`;
-  return { state: 'open', message: sentence(`${valueWords(first, condition)}${others}`) };
+  if (firstUnmet === undefined) return done;
+  const othersClause =
+    otherUnmet.length === 0 ? '' : `, and ${otherUnmet.length} more ${plural(otherUnmet.length, 'is', 'are')} not done`;
+  return { state: 'open', message: sentence(`${valueWords(firstUnmet, condition)}${othersClause}`) };
 }
 
 /**
- * What the command of a check comes to. Its author can explain a failure with the last line that it prints.
- * @param output both streams, with secrets masked
+ * Turns the exit code of a check's command into its result. The last line of the output becomes the message, so that
+ * the author can explain a failure.
+ * @param output stdout and stderr, with secrets masked
  */
 export function askCommand(node: string, exitCode: number | null, output: string): Answer {
   if (exitCode === 0) return done;
-  const last = output.trim().split('\n').at(-1)?.trim() ?? '';
-  return { state: 'open', message: last === '' ? `Not yet, according to ${node}.` : last };
+  const lastLine = output.trim().split('\n').at(-1)?.trim() ?? '';
+  return { state: 'open', message: lastLine === '' ? `Not yet, according to ${node}.` : lastLine };
 }
 
-const isThere = ({ value, list }: Value): boolean =>
+const exists = ({ value, list }: Value): boolean =>
   list === undefined ? value !== null && value !== false : list.kept.length > 0;
 
-/** A field without a value only equals `none`: while there is no leader, it is not true that another node leads. */
-function holds(value: unknown, operator: Operator, wanted: string): boolean {
-  if (value === null) return operator === '=' && wanted === 'none';
+/**
+ * Evaluates a comparison. A field without a value only satisfies `= none`, not even `!=`: while there is no leader, it
+ * is not true that another node leads.
+ */
+function holds(value: unknown, operator: Operator, expected: string): boolean {
+  if (value === null) return operator === '=' && expected === 'none';
   switch (operator) {
     case '=':
-      return equals(value, wanted);
+      return equals(value, expected);
     case '!=':
-      return !equals(value, wanted);
+      return !equals(value, expected);
     case '<':
-      return Number(value) < Number(wanted);
+      return Number(value) < Number(expected);
     case '<=':
-      return Number(value) <= Number(wanted);
+      return Number(value) <= Number(expected);
     case '>':
-      return Number(value) > Number(wanted);
+      return Number(value) > Number(expected);
     case '>=':
-      return Number(value) >= Number(wanted);
+      return Number(value) >= Number(expected);
   }
 }
 
 /**
- * Why nothing can be said about a part of the view: nobody who knows it responds. The engine always knows the nodes
- * themselves, and a verdict says what it does not know.
+ * Returns why a top-level field of the view is unknown because its sources do not respond, or null if it is known. The
+ * nodes only depend on the engine, and the verdict itself says what it does not know.
  */
-function silenceOf(part: string, { nodes, logical, entities }: LabView): string | null {
-  if (part === 'verdict') return null;
-  if (part === 'nodes')
+function findUnresponsiveSource(rootField: string, { nodes, logical, entities }: LabView): string | null {
+  if (rootField === 'verdict') return null;
+  if (rootField === 'nodes')
     return nodes.some(({ state }) => state === 'unreachable') ? 'The engine of this lab does not respond.' : null;
   const running = nodes.filter(({ state }) => state === 'running');
-  const asking = running.find(({ answers }) => answers.asking === true);
-  if (asking !== undefined) return `${asking.name} has not responded yet.`;
-  // Nothing listens on a MicroOVN node before there is a cluster, so nobody ever responded.
+  const pendingNode = running.find(({ answers }) => answers.asking === true);
+  if (pendingNode !== undefined) return `${pendingNode.name} has not responded yet.`;
+  // A lab in which no node has ever responded counts as known: nothing listens on a MicroOVN node before there is a
+  // cluster.
   const isUnformed = nodes.every(({ state, answers }) => state === 'running' && answers.observedAt === null);
   if (isUnformed) return null;
   if (!running.some(({ answers }) => answers.answers)) return 'No node responds.';
@@ -86,6 +97,6 @@ function silenceOf(part: string, { nodes, logical, entities }: LabView): string 
     logical: [logical.nb, logical.sb],
     entities: [entities],
   };
-  const silent = sources[part]?.find((source) => source !== null && !source.answers);
-  return silent ? `${silent.source} does not respond.` : null;
+  const unresponsive = sources[rootField]?.find((source) => source !== null && !source.answers);
+  return unresponsive ? `${unresponsive.source} does not respond.` : null;
 }

@@ -15,31 +15,36 @@ import type { Reading } from '../parsing/reading.ts';
 import { fillIn, variablesIn } from '../variables.ts';
 import { factsOf } from './view-facts.ts';
 
-/** Milliseconds in which a node must be found. An election of MicroOVN takes 16 s. */
-const findTimeout = 30_000;
+/** How long to wait for a node that matches. An election in MicroOVN takes 16 s. */
+const findTimeoutMs = 30_000;
 
-/** Nodes by the names that a walkthrough's `find` gives them, e.g. `node-2` for `leader`. */
+/** The nodes that a walkthrough's `find` entries have resolved to, by variable name, e.g. `node-2` for `leader`. */
 export type FoundNodes = ReadonlyMap<string, string>;
 
-type Finding = Pick<Walkthrough, 'find' | 'steps'>;
+type WalkthroughWithFind = Pick<Walkthrough, 'find' | 'steps'>;
 
-/** Fields that name a node, and lists whose items belong to one. */
-const namesNode = /^(?:nodes|members|.*\.(?:leader|node|replicas|on))$/;
+/** Matches the fields that name a node, and the lists whose items belong to one. */
+const nodeFieldPattern = /^(?:nodes|members|.*\.(?:leader|node|replicas|on))$/;
 
-/** Why a path of `find` cannot name a node. Returns a message and a fix, or null. */
+/**
+ * Validates the path of a `find` entry in the front matter. Returns a message and a fix if it cannot name a node,
+ * otherwise null.
+ */
 export function whyNotFindable(
   path: string,
   reading: Pick<Reading, 'nodes' | 'recipe' | 'recipes'>,
 ): readonly [string, string] | null {
   const fix = 'E.g. `databases.nb.quorum.leader`, or `databases.nb.replicas[leads=false]` for the first of a list.';
-  const condition = pathOf(path);
+  const condition = parsePlainPath(path);
   if (condition === null) return [`"${path}" is not a field of the lab.`, fix];
   const field = condition.path.map(({ name }) => name).join('.');
-  return whyNoField(condition, reading) ?? (namesNode.test(field) ? null : [`"${path}" does not name a node.`, fix]);
+  return (
+    whyNoField(condition, reading) ?? (nodeFieldPattern.test(field) ? null : [`"${path}" does not name a node.`, fix])
+  );
 }
 
-/** The names of `find` that a step mentions, in the order of the front matter. */
-export function namesUsedAt({ find = {}, steps }: Finding, index: number): readonly string[] {
+/** Returns the `find` variables that a step uses, in the order of the front matter. */
+export function namesUsedAt({ find = {}, steps }: WalkthroughWithFind, index: number): readonly string[] {
   const used = new Set<string>();
   mapTexts(steps[index], (text) => {
     for (const name of variablesIn(text)) used.add(name);
@@ -48,84 +53,98 @@ export function namesUsedAt({ find = {}, steps }: Finding, index: number): reado
   return Object.keys(find).filter((name) => used.has(name));
 }
 
-/** The names of `find` that a step is the first to mention. They are looked up when it begins. */
-export function namesFoundAt(walkthrough: Finding, index: number): readonly string[] {
-  const before = walkthrough.steps.slice(0, index).flatMap((_step, at) => namesUsedAt(walkthrough, at));
-  return namesUsedAt(walkthrough, index).filter((name) => !before.includes(name));
+/** Returns the `find` variables that this step is the first to use. They are resolved when the step begins. */
+export function namesFoundAt(walkthrough: WalkthroughWithFind, index: number): readonly string[] {
+  const usedEarlier = walkthrough.steps.slice(0, index).flatMap((_step, at) => namesUsedAt(walkthrough, at));
+  return namesUsedAt(walkthrough, index).filter((name) => !usedEarlier.includes(name));
 }
 
-/** A step with the nodes in place of their names, in its text, commands and checks. Ids do not change. */
+/**
+ * Returns the step with the `find` variables in its text, commands and checks replaced by their nodes. IDs do not
+ * change.
+ */
 export const withNodes = (step: WalkthroughStep, found: FoundNodes): WalkthroughStep =>
   found.size === 0 ? step : mapTexts(step, (text) => fillIn(text, found));
 
 /**
- * Looks up the names that a step mentions and that are not known yet. Waits while the lab has no such node, e.g. during
- * an election.
- * @returns the known ones and the new ones
- * @throws LabError 'step/timeout' with what was last seen, 'cancelled'
+ * Resolves the `find` variables that a step uses and that are not known yet, such as `$leader`. Waits while the lab has
+ * no matching node, e.g. during an election.
+ * @returns the known and the newly resolved variables
+ * @throws LabError 'step/timeout' with the last reason why there was no match, or 'cancelled'
  */
 export async function findNodes(
-  walkthrough: Finding,
+  walkthrough: WalkthroughWithFind,
   index: number,
   known: FoundNodes,
   { client, lab, signal }: { client: Pick<Client, 'subscribe'>; lab: string; signal: AbortSignal },
 ): Promise<FoundNodes> {
   if (namesUsedAt(walkthrough, index).every((name) => known.has(name))) return known;
   if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-  let seen = 'The lab does not respond.';
+  let lastReason = 'The lab does not respond.';
   const fix = 'Repair the lab, or go to the start of this step again.';
-  const all = deferred<FoundNodes>();
+  const resolution = deferred<FoundNodes>();
   const onView = (view: LabView) => {
-    const found = nodesIn(view, walkthrough, index, known);
-    if (typeof found === 'string') seen = found;
-    else all.resolve(found);
+    const result = nodesIn(view, walkthrough, index, known);
+    if (typeof result === 'string') lastReason = result;
+    else resolution.resolve(result);
   };
-  const stop = followLab(client, lab, onView, () => (seen = `There is no lab ${lab}.`));
-  const late = () => new LabError('step/timeout', seen, { fix });
-  return withTimeout(all.promise, findTimeout, late, { signal }).finally(stop);
+  const stop = followLab(client, lab, onView, () => (lastReason = `There is no lab ${lab}.`));
+  const createTimeoutError = () => new LabError('step/timeout', lastReason, { fix });
+  return withTimeout(resolution.promise, findTimeoutMs, createTimeoutError, { signal }).finally(stop);
 }
 
-/** The same in one view of the lab. Returns a sentence if a node is missing. */
-export function nodesIn(view: LabView, walkthrough: Finding, index: number, known: FoundNodes): FoundNodes | string {
+/**
+ * Resolves a step's `find` variables in a single view of the lab. Returns a message instead if one has no matching
+ * node.
+ */
+export function nodesIn(
+  view: LabView,
+  walkthrough: WalkthroughWithFind,
+  index: number,
+  known: FoundNodes,
+): FoundNodes | string {
   const names = namesUsedAt(walkthrough, index);
-  const found = new Map(known);
+  const resolved = new Map(known);
   for (const name of names.filter((one) => !known.has(one))) {
     const missing = (why: string) => `This step needs a node as its "${name}", and there is none. ${why}`.trim();
-    const condition = pathOf(fillIn(walkthrough.find?.[name] ?? '', found));
-    // The reader has refused it.
+    const condition = parsePlainPath(fillIn(walkthrough.find?.[name] ?? '', resolved));
+    // This cannot happen in a valid walkthrough, because the parser rejects such a path.
     if (condition === null) return missing('');
     const { state, message } = askView(condition, view);
     const inView = findIn(factsOf(view), condition.path);
     const [value] = inView.kind === 'values' ? inView.values : [];
     if (state !== 'done' || value === undefined) return missing(message);
-    const node = nodeOf(
+    const node = chooseNode(
       value,
-      names.map((other) => found.get(other)),
+      names.map((other) => resolved.get(other)),
     );
     if (node === undefined) return missing(sentence(valueWords(value, condition)));
-    found.set(name, node);
+    resolved.set(name, node);
   }
-  return found;
+  return resolved;
 }
 
-/** @param taken nodes that a list may not yield, because they have another part in the step */
-function nodeOf({ value, list }: Value, taken: readonly (string | undefined)[]): string | undefined {
+/**
+ * Returns the node that a value names, or the first suitable node of a list.
+ * @param taken the nodes that other variables of the step have resolved to
+ */
+function chooseNode({ value, list }: Value, taken: readonly (string | undefined)[]): string | undefined {
   if (list === undefined) return String(value);
-  // What a silent item says about itself is old.
+  // Skip items that do not respond, because their fields are stale, unless the path filters by `answers`.
   const current = list.kept.filter(
     ({ answers }) => answers !== false || list.where.some(({ key }) => key === 'answers'),
   );
   return current.map((item) => String(item['node'] ?? item['name'])).find((node) => !taken.includes(node));
 }
 
-function pathOf(path: string): ViewCondition | null {
+function parsePlainPath(path: string): ViewCondition | null {
   const condition = readCondition(path);
   const isPath =
     typeof condition !== 'string' && condition.kind === 'view' && condition.compare === null && !condition.not;
   return isPath ? condition : null;
 }
 
-/** A copy of plain data with each text changed. */
+/** Returns a deep copy of plain data with `change` applied to every string. */
 function mapTexts<T>(data: T, change: (text: string) => string): T {
   if (data === undefined) return data;
   return JSON.parse(JSON.stringify(data), (_key, value: unknown) =>

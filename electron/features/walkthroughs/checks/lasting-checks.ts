@@ -3,23 +3,25 @@ import { readCondition } from './conditions.ts';
 import { tasksOf } from '../tasks.ts';
 
 /**
- * The checks that a restored snapshot of a step can be held to: those of the step before it that survive a restart of
- * all nodes. Steps that only have text or questions are passed over.
- * @returns `all` of them, and the `final` ones, which no later command of their step can have undone
+ * Returns the checks that can verify a restored snapshot of a step: those of the preceding step that still hold after a
+ * restart of all nodes. Steps that only have text or questions are skipped.
+ * @returns `all` such checks, and the `final` ones, which belong to the step's last task, so that no later command can
+ *   have undone them
  */
 export function lastingChecks(
   steps: readonly WalkthroughStep[],
   step: number,
 ): Readonly<Record<'all' | 'final', readonly Check[]>> {
-  const before = steps.slice(0, step).map(({ blocks }) => tasksOf(blocks));
-  const tasks = before.findLast(({ length }) => length > 0) ?? [];
-  const lasting = tasks.map(({ checks }) => checks.filter(survivesRestart));
-  return { all: lasting.flat(), final: lasting.at(-1) ?? [] };
+  const earlierSteps = steps.slice(0, step).map(({ blocks }) => tasksOf(blocks));
+  const tasks = earlierSteps.findLast(({ length }) => length > 0) ?? [];
+  const safeChecks = tasks.map(({ checks }) => checks.filter(survivesRestart));
+  return { all: safeChecks.flat(), final: safeChecks.at(-1) ?? [] };
 }
 
 /**
- * Restarted servers hold a new election. Without a majority they may not respond at all, and a fault can show
- * differently.
+ * Whether a check can be expected to hold after a restart of all nodes. Those about leaders, terms and roles cannot,
+ * because there is a new election. Neither can those that expect a lost quorum or a warning: the servers may then not
+ * respond at all, and a fault can show differently.
  */
 function survivesRestart(check: Check): boolean {
   const condition = readCondition(check.condition);

@@ -41,13 +41,16 @@ const factKeys: Keys<ViewFacts, LabFacts> = {
   links: [labLinkKeys],
 };
 
-/** All checks of a step ask the same view. */
-const known = new WeakMap<LabView, LabFacts>();
+/** Caches the facts by view, because all checks of a step evaluate the same view. */
+const factsCache = new WeakMap<LabView, LabFacts>();
 
-/** The public form of a view, which is all that conditions can see. */
+/**
+ * Converts the internal view of a lab to its public form, which is all that the conditions of walkthrough checks can
+ * refer to.
+ */
 export function factsOf(view: LabView): LabFacts {
   const facts =
-    known.get(view) ??
+    factsCache.get(view) ??
     publish<ViewFacts, LabFacts>(factKeys, {
       ...view,
       databases: view.databases.map((database) => ({ ...database, quorum: quorumOf(database) })),
@@ -56,34 +59,40 @@ export function factsOf(view: LabView): LabFacts {
       verdict: summaryOf(view),
       headline: verdictOf(view, view.at),
     });
-  known.set(view, facts);
+  factsCache.set(view, facts);
   return facts;
 }
 
-/** What a name in a condition stands for: a value, a list, or an object. */
+/** The schema of a field in a condition: a plain value, a list, or an object. */
 export type Field = Leaf | { readonly items: Fields } | { readonly fields: Fields };
 
-/** Fields by their names. */
+/** The schemas of fields by their names. */
 export type Fields = Readonly<Record<string, Field | undefined>>;
 
-function fieldOf(keys: AnyKeys): Field {
+function toField(keys: AnyKeys): Field {
   if (typeof keys === 'string') return keys;
-  return isList(keys) ? { items: fieldsOf(keys[0]) } : { fields: fieldsOf(keys) };
+  return isList(keys) ? { items: toFields(keys[0]) } : { fields: toFields(keys) };
 }
 
-/** A text in a list is an item with that name, so that a condition can ask whether the list has it. */
-const fieldsOf = (keys: AnyKeys): Fields =>
+/**
+ * Converts a table of public keys to field schemas. A string in a list is treated as an item with that name, so that a
+ * condition can test whether the list contains it.
+ */
+const toFields = (keys: AnyKeys): Fields =>
   typeof keys === 'string' || isList(keys)
     ? { name: 'text' }
-    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, fieldOf(keysOf(entry))]));
+    : Object.fromEntries(Object.entries(keys).map(([name, entry]) => [name, toField(keysOf(entry))]));
 
-/** The fields that conditions can use. */
-export const allFields: Fields = fieldsOf(factKeys as AnyKeys);
+/** The schema of all fields that conditions can use. */
+export const allFields: Fields = toFields(factKeys as AnyKeys);
 
-/** Whether a field is a list. @param path without the names of items, e.g. `databases.replicas.cutFrom` */
+/**
+ * Whether a field is a list.
+ * @param path the field's path without the names of items, e.g. `databases.replicas.cutFrom`
+ */
 export function isListAt(path: string): boolean {
-  const inside = (field: Field | undefined, key: string) =>
+  const descend = (field: Field | undefined, key: string) =>
     typeof field === 'object' ? ('items' in field ? field.items : field.fields)[key] : undefined;
-  const field = path.split('.').reduce(inside, { fields: allFields });
+  const field = path.split('.').reduce(descend, { fields: allFields });
   return typeof field === 'object' && 'items' in field;
 }

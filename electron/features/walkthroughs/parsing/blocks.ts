@@ -8,12 +8,15 @@ import { looksLikeCommand } from './commands/prompts.ts';
 import type { Reading } from './reading.ts';
 import { checksOf, questionsOf } from '../tasks.ts';
 
-/** Converts the contents of a quote or a list item. */
+/** Converts the Markdown nodes inside a quote or a list item to walkthrough blocks. */
 function readNodes(nodes: readonly RootContent[], reading: Reading): readonly Block[] {
   return readBlocks(withFolds(nodes, reading.problems), reading);
 }
 
-/** Converts the contents of a step. */
+/**
+ * Converts the Markdown content of a walkthrough step to the blocks that the app shows: paragraphs, commands, checks,
+ * questions, hints and so on. Problems are reported to `reading.problems`.
+ */
 export function readBlocks(contents: readonly Content[], reading: Reading): readonly Block[] {
   return contents.flatMap((node): readonly Block[] => {
     switch (node.type) {
@@ -43,7 +46,10 @@ export function readBlocks(contents: readonly Content[], reading: Reading): read
   });
 }
 
-/** Killercoda marks a command within a text: `` `ls`{{exec}} ``. It becomes a block after that text. */
+/**
+ * Converts a paragraph. An inline command in Killercoda's syntax, `` `ls`{{exec}} ``, becomes a command block after the
+ * paragraph.
+ */
 function readParagraph({ children, position }: Paragraph, reading: Reading): readonly Block[] {
   const commands: Block[] = [];
   const phrases = children.map((node, index): PhrasingContent => {
@@ -55,18 +61,19 @@ function readParagraph({ children, position }: Paragraph, reading: Reading): rea
     return { ...node, value: node.value.slice(mark.length) };
   });
   const content = readInline(phrases, reading);
-  const words = wordsOf(content).trim();
+  const plainText = wordsOf(content).trim();
   const [command] = commands;
-  if (command?.type === 'command' && command.text === words) return commands;
-  if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(words) && looksLikeCommand(words, reading))
+  if (command?.type === 'command' && command.text === plainText) return commands;
+  if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText) && looksLikeCommand(plainText, reading))
     reading.problems.warn(
       position?.start,
       'This looks like a command, but it is only text.',
       'Put it in a fence that names its node, e.g. ```bash node-1.',
     );
-  return words === '' ? commands : [{ type: 'paragraph', content }, ...commands];
+  return plainText === '' ? commands : [{ type: 'paragraph', content }, ...commands];
 }
 
+/** Converts a `<details>` element to a hint, or to a solution if its summary says so. */
 function readFold({ summary, children, at }: Fold, reading: Reading): Block {
   const title = wordsOf(readInline(summary, reading)).trim();
   const blocks = readBlocks(children, reading);

@@ -11,10 +11,13 @@ import { scanShell } from './commands/shell-text.ts';
 import { isSql, sqlClientOf } from './commands/sql.ts';
 import { whyNotTypable } from './commands/typable.ts';
 
-/** Whether a list consists of checks or choices. */
+/** Whether a Markdown list has checkboxes (`- [ ]`), and so consists of checks or of the choices of a question. */
 export const hasBoxes = ({ children }: List): boolean => children.some(({ checked }) => typeof checked === 'boolean');
 
-/** Converts a list with boxes. Items with an `[x]` among them are the choices of a question, all others are checks. */
+/**
+ * Converts a Markdown list with checkboxes to walkthrough blocks. A group of items with an `[x]` among them is a
+ * multiple-choice question; all other items are checks.
+ */
 export function readBoxes({ children }: List, reading: Reading): readonly Block[] {
   for (const item of children) {
     const at = item.position?.start;
@@ -22,7 +25,7 @@ export function readBoxes({ children }: List, reading: Reading): readonly Block[
     if (typeof item.checked !== 'boolean') reading.problems.add(at, 'This item has no `[ ]`, unlike the others.');
   }
   const items = children.filter(({ checked }) => typeof checked === 'boolean');
-  return groupsOf(items).map((group): Block => {
+  return splitIntoGroups(items).map((group): Block => {
     if (group.some(endsInCondition) || !group.some(({ checked }) => checked === true))
       return { type: 'checks', checks: group.flatMap((item) => readCheck(item, reading)) };
     if (group.length === 1)
@@ -31,17 +34,27 @@ export function readBoxes({ children }: List, reading: Reading): readonly Block[
   });
 }
 
-/** Markdown joins lists that only an empty line separates, e.g. checks and a question after them. */
-function groupsOf(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
+/**
+ * Splits the items into the lists that the author meant. Markdown merges lists that are only separated by an empty
+ * line, e.g. checks and a question after them.
+ */
+function splitIntoGroups(items: readonly ListItem[]): readonly (readonly ListItem[])[] {
   if (!items.some(({ checked }) => checked === true)) return [items];
-  return runsOf(items, (one, next) => endsInCondition(one) === endsInCondition(next)).flatMap((run) => {
-    const lists = runsOf(run, (one, next) => (next.position?.start.line ?? 0) - (one.position?.end.line ?? 0) < 2);
+  return splitIntoRuns(items, (one, next) => endsInCondition(one) === endsInCondition(next)).flatMap((run) => {
+    const lists = splitIntoRuns(
+      run,
+      (one, next) => (next.position?.start.line ?? 0) - (one.position?.end.line ?? 0) < 2,
+    );
     const areQuestions = lists.every((list) => list.length > 1 && list.some(({ checked }) => checked === true));
     return areQuestions ? lists : [run];
   });
 }
 
-function runsOf<T>(items: readonly T[], belongTogether: (one: T, next: T) => boolean): readonly (readonly T[])[] {
+/** Splits items into runs of neighbours that belong together. */
+function splitIntoRuns<T>(
+  items: readonly T[],
+  belongTogether: (one: T, next: T) => boolean,
+): readonly (readonly T[])[] {
   const runs: T[][] = [];
   for (const item of items) {
     const run = runs.at(-1);
@@ -52,8 +65,8 @@ function runsOf<T>(items: readonly T[], belongTogether: (one: T, next: T) => boo
   return runs;
 }
 
-/** The text of an item, without a full stop or a comment after the code at its end. */
-function phrasesOf({ children: [first] }: ListItem): readonly PhrasingContent[] {
+/** Returns the inline content of an item, without a full stop or an HTML comment after the code at its end. */
+function getPhrases({ children: [first] }: ListItem): readonly PhrasingContent[] {
   if (first?.type !== 'paragraph') return [];
   const isFiller = (node: PhrasingContent) =>
     (node.type === 'text' && /^[\s.]*$/.test(node.value)) || (node.type === 'html' && node.value.startsWith('<!--'));
@@ -61,33 +74,39 @@ function phrasesOf({ children: [first] }: ListItem): readonly PhrasingContent[] 
   return first.children[end]?.type === 'inlineCode' ? first.children.slice(0, end + 1) : first.children;
 }
 
-/** A choice can be a condition, or name one in its reason, so a check has its own words before it, and no colon. */
+/**
+ * Whether an item looks like a check: text, followed by a condition in code. A choice can also be a condition, or name
+ * one in its explanation after a colon, so those forms do not count.
+ */
 function endsInCondition(item: ListItem): boolean {
-  const phrases = phrasesOf(item);
+  const phrases = getPhrases(item);
   const last = phrases.at(-1);
   const hasReason = phrases.slice(0, -1).some((node) => node.type === 'text' && /:\s+\S/.test(node.value));
   return phrases.length > 1 && !hasReason && last?.type === 'inlineCode' && looksLikeCondition(last.value);
 }
 
-/** Finds a check whose box was forgotten. */
+/** Warns of a list item that looks like a check but has no checkbox. */
 export function warnOfMissingBox(item: ListItem, reading: Reading): void {
   if (!endsInCondition(item)) return;
   const message = 'This item ends in a condition, but it is not checked.';
   reading.problems.warn(item.position?.start, message, 'To make it a check, begin it with `- [ ] `.');
 }
 
-function refuseMore(item: ListItem, reading: Reading): void {
+function requireSingleParagraph(item: ListItem, reading: Reading): void {
   if (item.children.length === 1 && item.children[0]?.type === 'paragraph') return;
   const fix = 'Move what is indented below it out of the list.';
   reading.problems.add(item.position?.start, 'This item must be one paragraph.', fix);
 }
 
+/**
+ * Converts one choice of a question. The text after its first colon is the explanation that is shown once it is chosen.
+ */
 function readChoice(item: ListItem, reading: Reading): Choice {
-  refuseMore(item, reading);
+  requireSingleParagraph(item, reading);
   const [first] = item.children;
   const content = readInline(first?.type === 'paragraph' ? first.children : [], reading);
   const right = item.checked === true;
-  const last = phrasesOf(item).at(-1);
+  const last = getPhrases(item).at(-1);
   if (last?.type === 'inlineCode' && content.length > 1 && looksLikeCondition(last.value))
     reading.problems.warn(
       item.position?.start,
@@ -110,29 +129,33 @@ function capitalised([first, ...rest]: readonly Inline[]): readonly Inline[] {
 
 function readCheck(item: ListItem, reading: Reading): readonly Check[] {
   const { problems } = reading;
-  refuseMore(item, reading);
-  const phrases = phrasesOf(item);
-  const place = item.position?.start;
+  requireSingleParagraph(item, reading);
+  const phrases = getPhrases(item);
+  const itemPosition = item.position?.start;
   const last = phrases.at(-1);
   if (last?.type !== 'inlineCode') {
     const fix = 'End it with one, e.g. `members.node-2`. For a question, mark the right answer with `[x]`.';
-    if (codesIn(readInline(phrases, reading)).some(looksLikeCondition))
-      problems.add(place, 'The condition of a check must be at its end, and plain code.');
-    else problems.add(place, 'This check has no condition.', fix);
+    if (listCodeSpans(readInline(phrases, reading)).some(looksLikeCondition))
+      problems.add(itemPosition, 'The condition of a check must be at its end, and plain code.');
+    else problems.add(itemPosition, 'This check has no condition.', fix);
     return [];
   }
   if (item.checked === true)
-    problems.add(place, 'This check is ticked already.', 'Write `[ ]`. An `[x]` marks the right answer to a question.');
-  const words = phrases.slice(0, -1);
-  const joint = words.at(-1);
-  const other = words.findLast((node) => node.type === 'inlineCode');
-  if (other !== undefined && looksLikeCondition(other.value)) {
-    const isJoined = joint?.type === 'text' && /^[\s,&+|]*(?:and|or)?\s*$/i.test(joint.value);
+    problems.add(
+      itemPosition,
+      'This check is ticked already.',
+      'Write `[ ]`. An `[x]` marks the right answer to a question.',
+    );
+  const descriptionNodes = phrases.slice(0, -1);
+  const separator = descriptionNodes.at(-1);
+  const earlierCode = descriptionNodes.findLast((node) => node.type === 'inlineCode');
+  if (earlierCode !== undefined && looksLikeCondition(earlierCode.value)) {
+    const isJoined = separator?.type === 'text' && /^[\s,&+|]*(?:and|or)?\s*$/i.test(separator.value);
     const fix = 'Write a check for each of them.';
-    problems[isJoined ? 'add' : 'warn'](other.position?.start, 'Only the last condition of a check counts.', fix);
+    problems[isJoined ? 'add' : 'warn'](earlierCode.position?.start, 'Only the last condition of a check counts.', fix);
   }
-  const content = readInline(words, reading);
-  if (wordsOf(content).trim() === '') problems.add(place, 'This check does not say what is to be reached.');
+  const content = readInline(descriptionNodes, reading);
+  if (wordsOf(content).trim() === '') problems.add(itemPosition, 'This check does not say what is to be reached.');
   const at = last.position?.start;
   checkCondition(
     last.value,
@@ -140,19 +163,23 @@ function readCheck(item: ListItem, reading: Reading): readonly Check[] {
     (...why) => problems.add(at, ...why),
     (...why) => problems.warn(at, ...why),
   );
-  return [{ id: reading.nextId('check'), content: trimmed(content), condition: last.value, line: place?.line ?? 1 }];
+  return [
+    { id: reading.nextId('check'), content: trimEnd(content), condition: last.value, line: itemPosition?.line ?? 1 },
+  ];
 }
 
-const codesIn = (content: readonly Inline[]): readonly string[] =>
-  content.flatMap((part) => ('content' in part ? codesIn(part.content) : part.type === 'code' ? [part.text] : []));
+const listCodeSpans = (content: readonly Inline[]): readonly string[] =>
+  content.flatMap((part) =>
+    'content' in part ? listCodeSpans(part.content) : part.type === 'code' ? [part.text] : [],
+  );
 
-/** Without the space before the condition. */
-function trimmed(content: readonly Inline[]): readonly Inline[] {
+/** Removes the trailing space that preceded the condition. */
+function trimEnd(content: readonly Inline[]): readonly Inline[] {
   const last = content.at(-1);
   return last?.type === 'text' ? [...content.slice(0, -1), { type: 'text', text: last.text.trimEnd() }] : content;
 }
 
-/** Reports what keeps the condition of a check from working as it is meant. */
+/** Validates the condition of a check, and reports errors through `add` and doubts through `warn`. */
 function checkCondition(text: string, reading: Reading, add: Add, warn: Add): void {
   const condition = readCondition(text);
   if (typeof condition === 'string') return add(condition);

@@ -5,7 +5,7 @@ import { parsePhrases } from './markdown.ts';
 import type { Problems } from './problems.ts';
 import { deepest, tooDeep } from './tidy-markdown.ts';
 
-/** A `<details>` with everything up to its end. */
+/** A `<details>` element with its summary and all content up to its end tag. */
 export interface Fold {
   readonly type: 'fold';
   readonly summary: PhrasingContent[];
@@ -13,7 +13,7 @@ export interface Fold {
   readonly at: TextPosition | undefined;
 }
 
-/** A block of Markdown, in which HTML is only part of a paragraph. */
+/** A Markdown block after HTML blocks have been converted, so that HTML only remains inside paragraphs. */
 export type Content = Exclude<RootContent, { type: 'html' }> | Fold | { readonly type: 'pre'; readonly text: string };
 
 interface FoldTag {
@@ -21,26 +21,29 @@ interface FoldTag {
   readonly at: TextPosition | undefined;
 }
 
-/** Markdown has the tags of HTML beside what they contain. This puts the contents of each `<details>` into it. */
+/**
+ * Nests the content of each `<details>` element inside it. The Markdown parser returns HTML tags as siblings of their
+ * content.
+ */
 export function withFolds(nodes: readonly RootContent[], problems: Problems): readonly Content[] {
-  const all: Content[] = [];
-  const open: Fold[] = [];
+  const topLevel: Content[] = [];
+  const openFolds: Fold[] = [];
   let isSummary = false;
-  for (const part of nodes.flatMap((node) => partsOf(node, problems))) {
-    const fold = open.at(-1);
+  for (const part of nodes.flatMap((node) => toParts(node, problems))) {
+    const fold = openFolds.at(-1);
     switch (part.type) {
       case 'details': {
-        if (open.length === deepest) {
+        if (openFolds.length === deepest) {
           problems.add(part.at, tooDeep(0).message);
-          return all;
+          return topLevel;
         }
         const next: Fold = { type: 'fold', summary: [], children: [], at: part.at };
-        (fold?.children ?? all).push(next);
-        open.push(next);
+        (fold?.children ?? topLevel).push(next);
+        openFolds.push(next);
         break;
       }
       case '/details':
-        open.pop();
+        openFolds.pop();
         isSummary = false;
         break;
       case 'summary':
@@ -50,31 +53,32 @@ export function withFolds(nodes: readonly RootContent[], problems: Problems): re
       default:
         if (isSummary && fold !== undefined && (part.type === 'paragraph' || part.type === 'heading'))
           fold.summary.push(...part.children);
-        else (fold?.children ?? all).push(part);
+        else (fold?.children ?? topLevel).push(part);
     }
   }
-  for (const { at } of open)
+  for (const { at } of openFolds)
     problems.add(at, 'This `<details>` is not closed.', 'End it with `</details>`, before the next step begins.');
-  return all;
+  return topLevel;
 }
 
-function partsOf(node: RootContent, problems: Problems): readonly (Content | FoldTag)[] {
-  if (node.type === 'paragraph') return split(node);
+/** Converts one Markdown node to content and fold tags. HTML blocks become paragraphs or `pre` blocks. */
+function toParts(node: RootContent, problems: Problems): readonly (Content | FoldTag)[] {
+  if (node.type === 'paragraph') return splitAtFoldTags(node);
   if (node.type !== 'html') return [node];
   const html = withoutHidden(node.value).trim();
-  const hiding = /^<(?:!--|script|style|pre|textarea)/i.exec(html)?.[0];
-  if (hiding !== undefined && !/<\/(?:pre|textarea)>/i.test(html)) {
-    problems.add(node.position?.start, `This \`${hiding}\` is not closed, so it hides the rest of the file.`);
+  const unclosedTag = /^<(?:!--|script|style|pre|textarea)/i.exec(html)?.[0];
+  if (unclosedTag !== undefined && !/<\/(?:pre|textarea)>/i.test(html)) {
+    problems.add(node.position?.start, `This \`${unclosedTag}\` is not closed, so it hides the rest of the file.`);
     return [];
   }
   if (/^<pre\b/i.test(html)) return [{ type: 'pre', text: plainText(html) }];
   return parsePhrases(html).flatMap((one) =>
-    one.type === 'paragraph' ? split({ ...one, position: node.position }) : [],
+    one.type === 'paragraph' ? splitAtFoldTags({ ...one, position: node.position }) : [],
   );
 }
 
-/** The tags of folds in a paragraph, and the text between them. */
-function split(paragraph: Paragraph): readonly (Paragraph | FoldTag)[] {
+/** Splits a paragraph into the `<details>` and `<summary>` tags and the text between them. */
+function splitAtFoldTags(paragraph: Paragraph): readonly (Paragraph | FoldTag)[] {
   const parts: (Paragraph | FoldTag)[] = [];
   for (const child of paragraph.children) {
     const tag = child.type === 'html' ? /^<(\/?(?:details|summary))[\s>]/i.exec(child.value)?.[1] : undefined;

@@ -9,8 +9,11 @@ const isText = (tree: Tree) => tree.kind === 'leaf' && typeof tree.value === 'st
 const isCount = (tree: Tree) => tree.kind === 'leaf' && Number.isInteger(numberIn(tree.text)) && /^\d/.test(tree.text);
 const isMap = (tree: Tree) => tree.kind === 'map';
 
-/** Generators of web sites have this key, too, and some take other values than text. */
-const summary: Shape<string | null> = {
+/**
+ * The shape of the key `summary`. Site generators have this key too, and some allow other values than text, which are
+ * ignored here.
+ */
+const summaryShape: Shape<string | null> = {
   ...phrase(),
   read: (tree, spot) =>
     tree.kind === 'leaf' && typeof tree.value !== 'boolean' && /[^\s\p{Cc}]/u.test(tree.text)
@@ -18,7 +21,8 @@ const summary: Shape<string | null> = {
       : null,
 };
 
-const place = refined({ ...text, what: '`vm`', schema: { const: 'vm' } }, '', (on, { path, found }) => {
+/** The shape of the key `on`, which only accepts `vm`. */
+const engineTargetShape = refined({ ...text, what: '`vm`', schema: { const: 'vm' } }, '', (on, { path, found }) => {
   if (on !== 'vm' && found.wasRead(path))
     found.unreadable(path, found.placeOfValue(path), [
       'A walkthrough cannot choose where its lab runs, except with `on: vm`.',
@@ -26,28 +30,28 @@ const place = refined({ ...text, what: '`vm`', schema: { const: 'vm' } }, '', (o
   return on;
 });
 
-const nodeName = word('name for a node', /^(?!lab$)[A-Za-z_]\w*$/, 'letters, digits and `_`, but not `lab`');
+const findVariableName = word('name for a node', /^(?!lab$)[A-Za-z_]\w*$/, 'letters, digits and `_`, but not `lab`');
 
-/** All spellings of the key `node`. */
+/** Matches all spellings of the key `node`. */
 export const nodeKey = /^(?:default[-_]?)?node$/i;
 
-/** The lines between `---` at the top of a walkthrough. */
+/** The keys of a walkthrough's front matter, the YAML between the `---` lines at its top, with their help texts. */
 export const frontMatterShape = section(
   'the front matter of a walkthrough',
   {
     title: required(phrase(), 'Its name on Home.'),
     minutes: required(amount({ unit: 'min', min: 0.01, max: 600, fractions: true }), 'How long it takes.'),
     ...labKeys,
-    on: optional(place, null, 'The lab needs virtual machines.'),
+    on: optional(engineTargetShape, null, 'The lab needs virtual machines.'),
     vm: optional(truth, null, 'The same as `on: vm`.'),
-    summary: optional(summary, null, 'The text of its card on Home. Default: the first paragraph.'),
+    summary: optional(summaryShape, null, 'The text of its card on Home. Default: the first paragraph.'),
     node: optional(
       { ...text, what: 'node' },
       null,
       'Makes every fence of a shell a command on this node, unless it names another. Can also be written `defaultNode`.',
     ),
     find: optional(
-      mapped(mapOf(nodeName, text, 'fields by name'), (all) => Object.fromEntries(all)),
+      mapped(mapOf(findVariableName, text, 'fields by name'), (entries) => Object.fromEntries(entries)),
       {},
       'Names for nodes that are looked up in the lab. With `leader: databases.nb.quorum.leader`, `$leader` can stand wherever a node can.',
     ),

@@ -1,21 +1,25 @@
 import type { Markdown } from './markdown.ts';
 
-/** A tag of HTML. */
+/** An HTML start or end tag in the Markdown of a walkthrough. */
 export interface Tag {
-  /** In lower case. */
+  /** The element's name in lower case. */
   readonly name: string;
   readonly closes: boolean;
   attribute(name: string): string | null;
 }
 
-/** Elements that need no end tag. */
-const single = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', 'summary'];
+/** The elements that count as HTML even if the file has no end tag for them. */
+const selfContainedElements = ['br', 'hr', 'img', 'wbr', 'p', 'li', 'details', 'summary'];
 
-/** Null for a word in angle brackets, such as `<name>`: it has no attributes, and the file never closes it. */
+/**
+ * Parses an HTML tag. Returns null for a placeholder in angle brackets such as `<name>`, recognised by having no
+ * attributes and no end tag in the file.
+ */
 export function readTag(html: string, { closedTags }: Pick<Markdown, 'closedTags'>): Tag | null {
-  const [, slash, written, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];
-  const name = written?.toLowerCase();
-  if (name === undefined || !(closedTags.has(name) || single.includes(name) || /[=/]/.test(attributes))) return null;
+  const [, slash, tagName, attributes = ''] = /^<(\/?)([a-z][\w-]*)([^]*)>$/i.exec(html.trim()) ?? [];
+  const name = tagName?.toLowerCase();
+  if (name === undefined || !(closedTags.has(name) || selfContainedElements.includes(name) || /[=/]/.test(attributes)))
+    return null;
   return {
     name,
     closes: slash === '/',
@@ -26,16 +30,18 @@ export function readTag(html: string, { closedTags }: Pick<Markdown, 'closedTags
   };
 }
 
-/** Comments are notes of the author, and a page does not show scripts and styles. One that is not closed stays. */
+/** Removes HTML comments, scripts and styles, which a page does not show. One that is not closed is kept. */
 export const withoutHidden = (html: string): string =>
   html.replaceAll(/<!--[^]*?-->|<(script|style)\b[^]*?<\/\1>/gi, '');
 
 const entities: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', '#39': "'", nbsp: ' ' };
 
-/** The text of `<pre>`. */
+/** Extracts the plain text of a `<pre>` element. */
 export const plainText = (html: string): string =>
   html
     .replaceAll(/<\/?(?:pre|code|span|b|i|em|strong)\b[^<>]*>/gi, '')
-    .replaceAll(/&(#?\w+);/g, (all, name: string) => (Object.hasOwn(entities, name) ? (entities[name] ?? all) : all))
+    .replaceAll(/&(#?\w+);/g, (match, name: string) =>
+      Object.hasOwn(entities, name) ? (entities[name] ?? match) : match,
+    )
     .replace(/^\n+/, '')
     .trimEnd();

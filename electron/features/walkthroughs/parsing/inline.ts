@@ -6,28 +6,32 @@ import type { Reading } from './reading.ts';
 
 const text = (words: string): readonly Inline[] => [{ type: 'text', text: words }];
 
-/** Converts the text of a paragraph, list item or cell. */
+/**
+ * Converts the inline Markdown of a paragraph, list item or table cell to a walkthrough's inline content. Simple HTML
+ * elements such as `<kbd>` become their Markdown equivalents, and other tags are dropped.
+ */
 export function readInline(nodes: readonly PhrasingContent[], reading: Reading): readonly Inline[] {
-  /** The elements of HTML that are open, each with what it contains so far. */
-  const open: { readonly tag: Tag; readonly content: Inline[] }[] = [];
-  const all: Inline[] = [];
-  const add = (parts: readonly Inline[]) => (open.at(-1)?.content ?? all).push(...parts);
+  /** The stack of open HTML elements, each with its content so far. */
+  const openElements: { readonly tag: Tag; readonly content: Inline[] }[] = [];
+  const topLevel: Inline[] = [];
+  const add = (parts: readonly Inline[]) => (openElements.at(-1)?.content ?? topLevel).push(...parts);
   for (const node of nodes) {
     const tag = node.type === 'html' ? readTag(node.value, reading.markdown) : null;
-    const last = open.at(-1);
+    const last = openElements.at(-1);
     if (tag === null) add(readPhrase(node, reading));
     else if (tag.name === 'img') add(readImage(tag.attribute('src') ?? '', tag.attribute('alt') ?? ''));
-    else if (!Object.hasOwn(elements, tag.name)) add(/^(?:su[bp]|span|u|wbr)$/.test(tag.name) ? [] : text(' '));
-    else if (!tag.closes && !open.some((one) => one.tag.name === tag.name)) open.push({ tag, content: [] });
+    else if (!Object.hasOwn(inlineTypeByTag, tag.name)) add(/^(?:su[bp]|span|u|wbr)$/.test(tag.name) ? [] : text(' '));
+    else if (!tag.closes && !openElements.some((one) => one.tag.name === tag.name))
+      openElements.push({ tag, content: [] });
     else if (tag.closes && last?.tag.name === tag.name) {
-      open.pop();
+      openElements.pop();
       add(readElement(last.tag, last.content, node, reading));
     }
   }
-  return [...all, ...open.flatMap(({ content }) => content)];
+  return [...topLevel, ...openElements.flatMap(({ content }) => content)];
 }
 
-const elements: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 'deleted' | 'link'>> = {
+const inlineTypeByTag: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 'deleted' | 'link'>> = {
   kbd: 'code',
   code: 'code',
   tt: 'code',
@@ -43,14 +47,14 @@ const elements: Readonly<Record<string, 'code' | 'strong' | 'emphasis' | 'delete
 };
 
 function readElement(tag: Tag, content: readonly Inline[], end: PhrasingContent, reading: Reading): readonly Inline[] {
-  const type = elements[tag.name] ?? 'emphasis';
+  const type = inlineTypeByTag[tag.name] ?? 'emphasis';
   if (type === 'code') return [{ type, text: wordsOf(content) }];
   if (type === 'link') return readLink(tag.attribute('href') ?? '', content, end.position?.start, reading);
   return [{ type, content }];
 }
 
 function readPhrase(node: PhrasingContent, reading: Reading): readonly Inline[] {
-  const addressOf = (name: string) => reading.markdown.definitions.get(name) ?? '';
+  const resolveReference = (name: string) => reading.markdown.definitions.get(name) ?? '';
   switch (node.type) {
     case 'text':
       return text(node.value.replaceAll('\n', ' '));
@@ -65,13 +69,13 @@ function readPhrase(node: PhrasingContent, reading: Reading): readonly Inline[] 
       return [{ type: 'deleted', content: readInline(node.children, reading) }];
     case 'link':
     case 'linkReference': {
-      const url = node.type === 'link' ? node.url : addressOf(node.identifier);
+      const url = node.type === 'link' ? node.url : resolveReference(node.identifier);
       return readLink(url, readInline(node.children, reading), node.position?.start, reading);
     }
     case 'image':
       return readImage(node.url, node.alt ?? '');
     case 'imageReference':
-      return readImage(addressOf(node.identifier), node.alt ?? '');
+      return readImage(resolveReference(node.identifier), node.alt ?? '');
     case 'footnoteReference':
       return text(`[${node.label ?? node.identifier}]`);
     case 'html':
@@ -79,7 +83,7 @@ function readPhrase(node: PhrasingContent, reading: Reading): readonly Inline[] 
   }
 }
 
-/** The plain words of a text. */
+/** Returns inline content as plain text, without formatting. */
 export function wordsOf(content: readonly Inline[]): string {
   return content.map((part) => ('content' in part ? wordsOf(part.content) : part.text)).join('');
 }

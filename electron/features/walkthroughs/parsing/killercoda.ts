@@ -6,23 +6,23 @@ import { writeYaml } from '../../../lib/files/write-yaml.ts';
 import { readTextFile } from '../../../lib/files/read-text-file.ts';
 import { convertText, fenced } from './killercoda-text.ts';
 
-const text = v.optional(v.string());
+const optionalText = v.optional(v.string());
 const pageFiles = v.object({
-  title: text,
-  text,
-  verify: text,
-  foreground: text,
-  background: text,
-  courseData: text,
-  code: text,
+  title: optionalText,
+  text: optionalText,
+  verify: optionalText,
+  foreground: optionalText,
+  background: optionalText,
+  courseData: optionalText,
+  code: optionalText,
 });
 /**
- * `index.json`, as in the repository killercoda/scenario-examples. `courseData` and `code` are Katacoda's names of the
- * scripts.
+ * The schema of a scenario's `index.json`, as in the repository killercoda/scenario-examples. `courseData` and `code`
+ * are Katacoda's names for the `background` and `foreground` scripts.
  */
-const scenario = v.object({
+const scenarioSchema = v.object({
   title: v.string(),
-  description: text,
+  description: optionalText,
   details: v.object({
     intro: v.optional(pageFiles),
     steps: v.optional(v.array(pageFiles), []),
@@ -31,17 +31,17 @@ const scenario = v.object({
   }),
 });
 
-/** What Killercoda's pages can do and walkthroughs cannot. */
-const unconverted: readonly (readonly [RegExp, string])[] = [
+/** The features of Killercoda's pages that walkthroughs lack, each with the note for the author. */
+const unsupportedFeatures: readonly (readonly [RegExp, string])[] = [
   [/\{\{exec(?:ute)? interrupt/, 'presses Ctrl-C before a command. Here each command has to end by itself.'],
   [/\{\{TRAFFIC_|\[\[HOST\d*_/, 'uses an address that only Killercoda fills in. Replace or remove it.'],
   [/\{\{exec(?:ute)? HOST[2-9]/, 'runs a command on another machine. Change its node.'],
 ];
 
 /**
- * Converts a scenario of Killercoda into the text of a walkthrough. `notes` says what has to be done by hand.
- * @param path its folder, or its `index.json`
- * @throws LabError 'input/invalid' if it is no scenario, or names a file that is missing or outside its folder
+ * Converts a Killercoda scenario to the Markdown of a walkthrough. `notes` lists what the author has to do by hand.
+ * @param path the scenario's folder, or its `index.json`
+ * @throws LabError 'input/invalid' if it is not a scenario, or names a file that is missing or outside its folder
  */
 export async function importKillercoda(
   path: string,
@@ -58,21 +58,21 @@ export async function importKillercoda(
     ...(finish === undefined ? [] : [{ title: 'Finish', ...finish }]),
   ];
   const parts: string[] = [];
-  for (const [number, one] of pages.entries()) {
-    const name = (one.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${number + 1}`;
+  for (const [number, pageEntry] of pages.entries()) {
+    const name = (pageEntry.title ?? '').replaceAll(/\s+/g, ' ').trim() || `Step ${number + 1}`;
     parts.push(`## ${name}`);
-    for (const script of [one.background ?? one.courseData, one.foreground ?? one.code]) {
+    for (const script of [pageEntry.background ?? pageEntry.courseData, pageEntry.foreground ?? pageEntry.code]) {
       const source = await readWithin(folder, script);
       if (/^\s*[^#\s]/m.test(source)) parts.push('First prepare the node:', fenced('bash node-1', asScript(source)));
     }
-    const page = await readWithin(folder, one.text);
+    const page = await readWithin(folder, pageEntry.text);
     const body = convertText(page);
-    for (const [pattern, what] of unconverted) if (pattern.test(page)) notes.push(`"${name}" ${what}`);
+    for (const [pattern, note] of unsupportedFeatures) if (pattern.test(page)) notes.push(`"${name}" ${note}`);
     parts.push(body);
-    const verify = await readWithin(folder, one.verify);
+    const verify = await readWithin(folder, pageEntry.verify);
     if (verify === '') continue;
     const lines = verify.split('\n').filter((line) => !/^\s*(?:#|$)/.test(line));
-    // A condition has one line.
+    // A condition must be one line without backticks, so any other script is embedded in base64.
     const isPlain = lines.length === 1 && !verify.includes('`');
     const command = isPlain ? lines.join('').trim() : `bash <(base64 -d <<< ${Buffer.from(verify).toString('base64')})`;
     const check = `- [ ] The step is done \`node-1$ ${command}\``;
@@ -85,22 +85,22 @@ export async function importKillercoda(
       );
     }
   }
-  const front = {
+  const frontMatter = {
     title,
     minutes: Math.min(600, 2 * pages.length),
     recipe,
     ...(description ? { summary: description } : {}),
   };
-  return { text: `---\n${writeYaml(front)}---\n\n${parts.join('\n\n')}\n`, notes };
+  return { text: `---\n${writeYaml(frontMatter)}---\n\n${parts.join('\n\n')}\n`, notes };
 }
 
-/** In a shell of its own, so that its `exit` does not close the learner's terminal. */
+/** Wraps a script so that it runs in its own shell, where `exit` does not close the learner's terminal. */
 const asScript = (source: string) => `bash <<'END_OF_SCRIPT'\n${source}\nEND_OF_SCRIPT`;
 
-function parse(json: string, index: string): v.InferOutput<typeof scenario> {
+function parse(json: string, index: string): v.InferOutput<typeof scenarioSchema> {
   const fix = 'It needs a `title`, and `details` with `steps` that each name their `text`.';
   try {
-    return v.parse(scenario, JSON.parse(json));
+    return v.parse(scenarioSchema, JSON.parse(json));
   } catch (error) {
     const why = v.isValiError(error)
       ? `\`${v.getDotPath(error.issues[0]) ?? 'title'}\` is missing or wrong`
@@ -109,12 +109,15 @@ function parse(json: string, index: string): v.InferOutput<typeof scenario> {
   }
 }
 
-/** The scenario of somebody else must not copy other files of the user into the walkthrough. */
+/**
+ * Reads a file of the scenario. It refuses paths outside the folder, so that a third party's scenario cannot copy the
+ * user's other files into the walkthrough.
+ */
 async function readWithin(folder: string, name: string | undefined): Promise<string> {
   if (name === undefined || name === '') return '';
   const path = await realpath(join(folder, name)).catch(() => join(folder, name));
-  const inside = relative(folder, path);
-  if (inside.split(sep)[0] === '..' || isAbsolute(inside))
+  const relativePath = relative(folder, path);
+  if (relativePath.split(sep)[0] === '..' || isAbsolute(relativePath))
     throw new LabError('input/invalid', `The scenario names "${name}", which is outside its folder.`);
   try {
     return (await readTextFile(path, 'the file')).text.trim();

@@ -2,21 +2,25 @@ import { looksLikeCondition } from './check-fields.ts';
 import { withoutHidden } from './html.ts';
 import type { Reading } from './reading.ts';
 
-/** A box as people type it: `[]`, `[ x ]`, `\[ \]`, `( )`, `☐`, or the one of HTML. Not the start of a link. */
-const box =
-  /(?:^|[\s>|*+.)#_•–—-])(?:\\?[[［【][\s_*✓✔xX?.-]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□◻⬜✅]|<input\b[^>]*checkbox)/u;
-/** The same where a list item begins. */
-const firstBox = /^[\s>]*(?:[-*+•–—]|\d+[.)])?\s*(?:\\?[[［【][\s_*✓✔xX]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□])/u;
 /**
- * The first line of a command whose fence Markdown does not see, e.g. after text, indented, or made of other
- * characters.
+ * Matches a checkbox in the forms that people type: `[]`, `[ x ]`, `\[ \]`, `( )`, `☐`, or an HTML checkbox. It does
+ * not match the start of a link.
  */
-const fence =
+const checkboxPattern =
+  /(?:^|[\s>|*+.)#_•–—-])(?:\\?[[［【][\s_*✓✔xX?.-]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□◻⬜✅]|<input\b[^>]*checkbox)/u;
+/** Matches such a checkbox at the beginning of a line or list item. */
+const leadingCheckboxPattern =
+  /^[\s>]*(?:[-*+•–—]|\d+[.)])?\s*(?:\\?[[［【][\s_*✓✔xX]{0,4}\\?[\]］】](?![(:[])|\([\sxX]\)|[☐☑☒□])/u;
+/**
+ * Matches the opening fence of a command that Markdown does not recognise, e.g. because it follows text, is indented,
+ * or is made of other characters.
+ */
+const commandFencePattern =
   /(?:(?<!` ?)```+|~~~+|^\s*(?:``|['´’‘"]{3,}))\s*(?:[\w-]+\s+)?(?:node-?\d+|quorate|\$\w+)(?=\s|$)(?![^`]*[^`]``(?!`))/i;
 
 /**
- * Names every line that looks like a check or the start of a command, and was not read as one. It looks at the text of
- * the file and not at what the parser made of it, so it does not depend on where such a line stands.
+ * Reports every line of a walkthrough that looks like a check, a command's fence or a step heading, but was not parsed
+ * as one. It scans the raw text instead of the syntax tree, so it finds such lines wherever they are.
  */
 export function refuseLeftovers({ markdown, boxes, problems }: Reading): void {
   const { lines, nodes } = markdown;
@@ -30,26 +34,26 @@ export function refuseLeftovers({ markdown, boxes, problems }: Reading): void {
     for (let line = start.line; line <= end.line; line += 1)
       kinds.set(line, isFenced && !isExample ? 'fenced' : 'hidden');
   }
-  for (const [index, written] of lines.entries()) {
+  for (const [index, rawLine] of lines.entries()) {
     const at = { line: index + 1, column: 1 };
     const kind = kinds.get(at.line);
     if (kind === 'hidden' || boxes.has(at.line)) continue;
-    const line = withoutHidden(written);
+    const line = withoutHidden(rawLine);
     const hasCondition = [...line.matchAll(/`([^`]+)`/g)].some(([, code = '']) => looksLikeCondition(code));
-    const hasBox = box.test(line.replaceAll(/`[^`]*`/g, ''));
+    const hasBox = checkboxPattern.test(line.replaceAll(/`[^`]*`/g, ''));
     const fix = 'A check is an item of a list, which begins with `- [ ] `.';
     if (kind === 'fenced') {
       if (hasBox && hasCondition) problems.warn(at, 'This check is inside a fence, so it is only shown.');
-    } else if (fence.test(line))
+    } else if (commandFencePattern.test(line))
       problems.add(
         at,
         'This is not read as the start of a command.',
         'A fence is a line of its own that begins with three backticks, and is not indented outside of a list.',
       );
-    else if (firstBox.test(line) && (hasCondition || /`\s*$/.test(line)))
+    else if (leadingCheckboxPattern.test(line) && (hasCondition || /`\s*$/.test(line)))
       problems.add(at, 'This is not read as a check.', fix);
     else if (hasBox && hasCondition) problems.add(at, 'This box is not at the start of a list item.', fix);
-    else if (firstBox.test(line))
+    else if (leadingCheckboxPattern.test(line))
       problems.warn(at, 'This box is only shown.', 'Checks and answers begin with `- [ ] ` or `- [x] `.');
     else if (/^##\p{L}/u.test(line)) problems.warn(at, 'This is not read as a step.', 'Put a space after `##`.');
   }

@@ -6,18 +6,18 @@ import type { Reading } from './reading.ts';
 const isWeb = (url: string) => /^https?:\/\//i.test(url);
 
 /**
- * An image is never loaded, because that would tell its server who reads the file. It becomes its description, which
- * links to it.
+ * Converts an image to its description, linked to the image. Images are never loaded, because that would tell their
+ * server who reads the file.
  */
 export function readImage(url: string, description: string): readonly Inline[] {
-  const words = description.trim() === '' ? '[Image]' : `[Image: ${description.trim()}]`;
-  const content = [{ type: 'text', text: words }] as const;
+  const label = description.trim() === '' ? '[Image]' : `[Image: ${description.trim()}]`;
+  const content = [{ type: 'text', text: label }] as const;
   return isWeb(url) ? [{ type: 'link', url, content }] : content;
 }
 
 /**
- * A link to a web page, or a pointer to a part of the screen. Of other links, e.g. to files, headings or mail
- * addresses, only the text stays.
+ * Converts a Markdown link of a walkthrough. A web address stays a link, and an anchor such as `#node-1` becomes a
+ * pointer to that part of the screen. Of other links, e.g. to files, headings or mail addresses, only the text is kept.
  */
 export function readLink(
   url: string,
@@ -28,21 +28,24 @@ export function readLink(
   if (isWeb(url)) return [{ type: 'link', url, content: withoutLinks(content) }];
   if (!url.startsWith('#')) return content;
   const id = url.slice(1);
-  const targets = targetsOf(reading);
+  const targets = listPointerTargets(reading);
   const to = targets.get(id);
   if (to !== undefined) return [{ type: 'pointer', to, content: withoutLinks(content) }];
-  const known = [...targets.keys()];
-  const near = didYouMean(id, known);
-  if (reading.recipe === null || (near === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id))) return content;
+  const anchors = [...targets.keys()];
+  const suggestion = didYouMean(id, anchors);
+  if (reading.recipe === null || (suggestion === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id)))
+    return content;
   const isHeading = reading.markdown.lines.some((line) => line.startsWith('#') && anchorOf(line) === id);
-  const fix = near === null ? `Available: ${known.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${near}?`;
-  // Other names can also be meant as anchors of a page, e.g. `#database-setup`.
+  const fix =
+    suggestion === null ? `Available: ${anchors.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${suggestion}?`;
+  // Only an unknown node or variable is an error. Other names may be meant as anchors in the page, e.g.
+  // `#database-setup`.
   const report = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
   if (!isHeading) reading.problems[report](at, `"${url}" is nothing on the screen.`, fix);
   return content;
 }
 
-/** As GitHub makes anchors: `Join node-2` becomes `join-node-2`. */
+/** Returns the anchor of a heading as GitHub makes it: `Join node-2` becomes `join-node-2`. */
 export const anchorOf = (title: string): string =>
   title
     .replace(/^#+\s+/, '')
@@ -50,7 +53,10 @@ export const anchorOf = (title: string): string =>
     .replaceAll(/[^\p{L}\p{N}\s_-]/gu, '')
     .replaceAll(/\s/g, '-');
 
-/** A badge is an image in a link. One click must not open two pages. */
+/**
+ * Replaces nested links by their text, so that one click cannot open two pages. They occur in badges, which are images
+ * in links.
+ */
 function withoutLinks(content: readonly Inline[]): readonly Inline[] {
   return content.flatMap((part) => {
     if (part.type === 'link' || part.type === 'pointer') return part.content;
@@ -58,7 +64,8 @@ function withoutLinks(content: readonly Inline[]): readonly Inline[] {
   });
 }
 
-function targetsOf({ recipe, nodes }: Reading): ReadonlyMap<string, Target> {
+/** Returns the parts of the screen that a link can point to, by anchor. */
+function listPointerTargets({ recipe, nodes }: Reading): ReadonlyMap<string, Target> {
   const targets = new Map<string, Target>([['verdict', { kind: 'verdict' }]]);
   for (const node of nodes) targets.set(node, { kind: 'node', node });
   for (const { id: database } of recipe?.databases ?? [])

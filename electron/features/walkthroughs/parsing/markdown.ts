@@ -7,24 +7,24 @@ import { gfm } from 'micromark-extension-gfm';
 import { deepest, tidyMarkdown, tooDeep, withoutWrapping } from './tidy-markdown.ts';
 import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
 
-/** A parsed file. */
+/** The syntax tree of a walkthrough's Markdown file, with indexes that the later passes need. */
 export interface Markdown {
   readonly root: Root;
-  /** As they are in the file. */
+  /** The lines of the original file. */
   readonly lines: readonly string[];
   /** All nodes, parents before their children. */
   readonly nodes: readonly Nodes[];
-  /** What follows the end of a fence in Killercoda's files, e.g. `exec`, by the number of that line. */
+  /** The Killercoda action that follows the end of a fence, e.g. `exec`, by the number of that line. */
   readonly actions: ReadonlyMap<number, string>;
-  /** Addresses of links such as `[text][name]`, by their name. */
+  /** The addresses of reference links such as `[text][name]`, by name. */
   readonly definitions: ReadonlyMap<string, string>;
-  /** Names of the HTML tags that are closed somewhere. */
+  /** The names of the HTML elements that have an end tag somewhere in the file. */
   readonly closedTags: ReadonlySet<string>;
 }
 
 /**
- * Parses GitHub's Markdown with front matter. Every text is valid Markdown, so the only mistake is one that is nested
- * too deeply.
+ * Parses GitHub Flavored Markdown with front matter. Every text is valid Markdown, so it only returns a problem for one
+ * that is too deeply nested or too costly to parse.
  */
 export function parseMarkdown(text: string): Markdown | Problem {
   const tidy = tidyMarkdown(text);
@@ -35,29 +35,30 @@ export function parseMarkdown(text: string): Markdown | Problem {
   });
   const nodes: Nodes[] = [];
   const definitions = new Map<string, string>();
-  const open: (readonly [Nodes, number])[] = [[root, 0]];
-  for (let next = open.pop(); next !== undefined; next = open.pop()) {
+  const stack: (readonly [Nodes, number])[] = [[root, 0]];
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const [node, depth] = next;
-    // A list has two levels, and a paragraph with its text some more.
+    // The tree may be deeper than the nesting limit: each list adds two levels, and a paragraph with its text some
+    // more.
     if (depth > 3 * deepest) return tooDeep(node.position?.start.line ?? 1);
     nodes.push(node);
     if ('value' in node) node.value = withoutWrapping(node.value);
     if (node.type === 'definition') definitions.set(node.identifier, node.url);
-    if ('children' in node) for (const child of node.children.toReversed()) open.push([child, depth + 1]);
+    if ('children' in node) for (const child of node.children.toReversed()) stack.push([child, depth + 1]);
   }
   const closedTags = new Set([...text.matchAll(/<\/([a-z]\w*)\s*>/gi)].map(([, name = '']) => name.toLowerCase()));
   return { root, lines: text.split('\n'), nodes, actions: tidy.actions, definitions, closedTags };
 }
 
-/** The text of a block of HTML, as one paragraph with its tags. Its nodes have no position. */
+/** Parses an HTML block as one paragraph with inline tags. The nodes have no position. */
 export function parsePhrases(html: string): Root['children'] {
   const { children } = fromMarkdown(html.replaceAll(/\s+/g, ' ').trim(), {
     extensions: [{ disable: { null: ['htmlFlow', 'blockQuote', 'list', 'codeFenced', 'headingAtx'] } }],
   });
-  const open: Nodes[] = [...children];
-  for (let node = open.pop(); node !== undefined; node = open.pop()) {
+  const stack: Nodes[] = [...children];
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     delete node.position;
-    if ('children' in node) for (const child of node.children) open.push(child);
+    if ('children' in node) for (const child of node.children) stack.push(child);
   }
   return children;
 }

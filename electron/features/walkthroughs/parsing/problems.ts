@@ -2,61 +2,68 @@ import type { TextPosition } from '../../../../shared/errors.ts';
 import type { Problem } from '../../../../shared/walkthrough/walkthrough.ts';
 import { firstProblems } from '../../../lib/files/mistakes.ts';
 
-/** Collects what is wrong with a file, so that its author sees all of it at once. */
+/** Collects the errors and warnings of a walkthrough file, so that its author sees all of them at once. */
 export class Problems {
-  readonly #mistakes = new Map<string, Problem>();
+  readonly #errors = new Map<string, Problem>();
   readonly #warnings = new Map<string, Problem>();
 
-  /** A mistake: the file cannot be used. @param at nodes of the Markdown parser have it as `position.start` */
+  /**
+   * Records a validation error, which makes the file unusable.
+   * @param at the position; nodes of the Markdown parser have it as `position.start`
+   */
   add(at: TextPosition | undefined, message: string, fix?: string): void {
-    keep(this.#mistakes, at, message, fix);
+    record(this.#errors, at, message, fix);
   }
 
-  /** Something that may not be meant as it is read. The file can still be used. */
+  /** Records a warning about something that may not do what the author meant. The file can still be used. */
   warn(at: TextPosition | undefined, message: string, fix?: string): void {
-    keep(this.#warnings, at, message, fix);
+    record(this.#warnings, at, message, fix);
   }
 
-  /** The mistakes, in the order of the file. */
+  /** The validation errors, in the order of the file. */
   get all(): readonly Problem[] {
-    return inOrder([...this.#mistakes.values()], 'mistake');
+    return sortAndLimit([...this.#errors.values()], 'mistake');
   }
 
-  /** Without those of lines that have a mistake, which mostly say the same again. */
+  /**
+   * The warnings, in the order of the file. Those on a line with an error are left out, because they mostly repeat it.
+   */
   get warnings(): readonly Problem[] {
-    const wrong = new Set([...this.#mistakes.values()].map(({ line }) => line));
-    return inOrder(
-      [...this.#warnings.values()].filter(({ line }) => !wrong.has(line)),
+    const errorLines = new Set([...this.#errors.values()].map(({ line }) => line));
+    return sortAndLimit(
+      [...this.#warnings.values()].filter(({ line }) => !errorLines.has(line)),
       'warning',
     );
   }
 }
 
-function keep(found: Map<string, Problem>, at: TextPosition | undefined, message: string, fix?: string): void {
+function record(problems: Map<string, Problem>, at: TextPosition | undefined, message: string, fix?: string): void {
   const { line, column } = at ?? { line: 1, column: 1 };
-  found.set(`${line}:${column}:${message}`, { line, column, message, ...(fix === undefined ? {} : { fix }) });
+  problems.set(`${line}:${column}:${message}`, { line, column, message, ...(fix === undefined ? {} : { fix }) });
 }
 
-function inOrder(found: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
+function sortAndLimit(problems: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
   return firstProblems(
-    found.toSorted((a, b) => a.line - b.line || a.column - b.column),
+    problems.toSorted((a, b) => a.line - b.line || a.column - b.column),
     kind,
   );
 }
 
-/** What is wrong, and how to correct it. */
+/** The text of a problem: what is wrong, and how to correct it. */
 export type Why = readonly [message: string, fix?: string];
 
-/** Reports a mistake at a place that the caller knows. */
+/** Reports a problem at a position that the creator of the function has chosen. */
 export type Add = (...why: Why) => void;
 
-/** E.g. `first-lab.md:12:1: This check has no condition.` */
+/** Formats a problem like a compiler, e.g. `first-lab.md:12:1: This check has no condition.` */
 export const problemLine = (file: string, { line, column, message, fix }: Problem): string =>
   `${file}:${line}:${column}: ${message}${fix === undefined ? '' : ` ${fix}`}`;
 
-/** Mistakes and warnings in the order of the file, e.g. `first-lab.md:12:1: warning: This fence is not closed.` */
-export function problemLines(file: string, mistakes: readonly Problem[], warnings: readonly Problem[] = []): string[] {
-  return [...mistakes, ...warnings.map((one) => ({ ...one, message: `warning: ${one.message}` }))]
+/**
+ * Formats errors and warnings in the order of the file, e.g. `first-lab.md:12:1: warning: This fence is not closed.`
+ */
+export function problemLines(file: string, errors: readonly Problem[], warnings: readonly Problem[] = []): string[] {
+  return [...errors, ...warnings.map((one) => ({ ...one, message: `warning: ${one.message}` }))]
     .sort((a, b) => a.line - b.line || a.column - b.column)
     .map((problem) => problemLine(file, problem));
 }

@@ -16,53 +16,61 @@ import type { Reading } from './reading.ts';
 import { sectionsOf } from './sections.ts';
 import { commandsOf, tasksOf } from '../tasks.ts';
 
-/** Either a walkthrough, or at least one mistake of its file. Warnings do not keep it from being used. */
+/**
+ * The result of parsing a walkthrough file: the walkthrough, or at least one validation error. Warnings do not prevent
+ * its use.
+ */
 export type ReadResult = { readonly warnings: readonly Problem[] } & (
   | { readonly walkthrough: Walkthrough; readonly problems: readonly [] }
   | { readonly walkthrough: null; readonly problems: readonly Problem[] }
 );
 
-/** Parses the file of a walkthrough: front matter, an introduction, then a step for each heading. */
-export function readWalkthrough(given: string, recipes: RequestContext['recipes']): ReadResult {
-  if (given.length > largestFile) {
-    const message = `The file has ${given.length} characters. At most ${largestFile} are allowed.`;
+/**
+ * Parses and validates the Markdown file of a walkthrough: front matter, an introduction, then a step for each heading.
+ */
+export function readWalkthrough(fileText: string, recipes: RequestContext['recipes']): ReadResult {
+  if (fileText.length > largestFile) {
+    const message = `The file has ${fileText.length} characters. At most ${largestFile} are allowed.`;
     return { walkthrough: null, problems: [{ line: 1, column: 1, message }], warnings: [] };
   }
-  const markdown = parseMarkdown(plainLines(given));
+  const markdown = parseMarkdown(plainLines(fileText));
   if ('message' in markdown) return { walkthrough: null, problems: [markdown], warnings: [] };
   const problems = new Problems();
   const { children } = markdown.root;
   const [first] = children;
-  const front = readFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
-  const readingOf = readings({ problems, markdown, recipes }, front);
-  for (const [name, path] of Object.entries(front?.find ?? {})) {
-    const why = whyNotFindable(path, readingOf(''));
-    if (why !== null) problems.add(front?.placeOf('find', name), ...why);
+  const frontMatter = readFrontMatter(first?.type === 'yaml' ? first : undefined, recipes, problems);
+  const getContext = createContexts({ problems, markdown, recipes }, frontMatter);
+  for (const [name, path] of Object.entries(frontMatter?.find ?? {})) {
+    const why = whyNotFindable(path, getContext(''));
+    if (why !== null) problems.add(frontMatter?.placeOf('find', name), ...why);
   }
   const sections = sectionsOf(children.filter(({ type }) => type !== 'yaml'));
   const ids = new Set<string>();
-  const headed = sections.steps.map(({ heading, content }) => {
-    const title = wordsOf(readInline(heading.children, readingOf(''))).trim();
-    return { id: freeId(title, ids), title, line: heading.position?.start.line ?? 1, content };
+  const headedSteps = sections.steps.map(({ heading, content }) => {
+    const title = wordsOf(readInline(heading.children, getContext(''))).trim();
+    return { id: allocateStepId(title, ids), title, line: heading.position?.start.line ?? 1, content };
   });
-  const name = headed.length === 0 ? (front?.title ?? '') : 'Introduction';
-  const read = (contents: readonly Content[], id: string) => readBlocks(contents, readingOf(id));
-  const id = freeId(name, ids);
+  const introTitle = headedSteps.length === 0 ? (frontMatter?.title ?? '') : 'Introduction';
+  const read = (contents: readonly Content[], id: string) => readBlocks(contents, getContext(id));
+  const id = allocateStepId(introTitle, ids);
   const intro = read(withFolds(sections.intro, problems), id);
+  // An introduction of a single paragraph is only the summary. A longer one becomes a step.
   const isOnlySummary = intro.length === 0 || (intro.length === 1 && intro[0]?.type === 'paragraph');
   const steps: readonly WalkthroughStep[] = [
-    ...(isOnlySummary ? [] : [{ id, title: name, blocks: intro, line: sections.intro[0]?.position?.start.line ?? 1 }]),
-    ...headed.map(({ content, ...step }) => ({ ...step, blocks: read(withFolds(content, problems), step.id) })),
+    ...(isOnlySummary
+      ? []
+      : [{ id, title: introTitle, blocks: intro, line: sections.intro[0]?.position?.start.line ?? 1 }]),
+    ...headedSteps.map(({ content, ...step }) => ({ ...step, blocks: read(withFolds(content, problems), step.id) })),
   ];
-  for (const step of steps) refuseUnreachable(step, problems);
-  refuseLeftovers(readingOf(''));
+  for (const step of steps) reportUnfulfillableChecks(step, problems);
+  refuseLeftovers(getContext(''));
   if (steps.length === 0) problems.add(undefined, 'There are no steps.', 'Each step begins with a line `## Title`.');
-  const { all, warnings } = problems;
-  if (front === null || all.length > 0) return { walkthrough: null, problems: all, warnings };
-  const { title, minutes, needs, find, learned } = front;
+  const { all: errors, warnings } = problems;
+  if (frontMatter === null || errors.length > 0) return { walkthrough: null, problems: errors, warnings };
+  const { title, minutes, needs, find, learned } = frontMatter;
   const walkthrough = {
     title,
-    summary: front.summary ?? summaryOf(intro),
+    summary: frontMatter.summary ?? extractSummary(intro),
     minutes,
     needs,
     steps,
@@ -72,7 +80,7 @@ export function readWalkthrough(given: string, recipes: RequestContext['recipes'
   return { walkthrough, problems: [], warnings };
 }
 
-/** What is worth knowing about a walkthrough without mistakes. */
+/** Returns hints for the author of a valid walkthrough. The only one is that it has no commands. */
 export function notesOn({ steps }: Walkthrough): readonly string[] {
   if (steps.some(({ blocks }) => commandsOf(blocks).length > 0)) return [];
   return [
@@ -80,47 +88,53 @@ export function notesOn({ steps }: Walkthrough): readonly string[] {
   ];
 }
 
-/** Returns the `Reading` for the id of a step. All of them know the same lab. */
-function readings(
-  given: Pick<Reading, 'problems' | 'recipes'> & { readonly markdown: Markdown },
-  front: FrontMatter | null,
+/**
+ * Returns a function that creates the `ParseContext` for a step ID. All contexts share the state of the lab and the
+ * saved variables, but each numbers its own blocks.
+ */
+function createContexts(
+  shared: Pick<Reading, 'problems' | 'recipes'> & { readonly markdown: Markdown },
+  frontMatter: FrontMatter | null,
 ): (step: string) => Reading {
-  let recipe = front?.recipe ?? null;
-  const found = Object.keys(front?.find ?? {}).map((name) => `$${name}`);
-  const nodes = [...nodeNames(front?.needs.nodes ?? 0), ...found];
+  let recipe = frontMatter?.recipe ?? null;
+  const findVariables = Object.keys(frontMatter?.find ?? {}).map((name) => `$${name}`);
+  const nodes = [...nodeNames(frontMatter?.needs.nodes ?? 0), ...findVariables];
   const [saved, assigned, removed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const boxes = new Set<number>();
   return (step) => {
     const counts = { command: 0, check: 0, question: 0 };
     return {
-      ...given,
+      ...shared,
       nodes,
       saved,
       assigned,
       removed,
       boxes,
-      defaultNode: front?.defaultNode ?? null,
+      defaultNode: frontMatter?.defaultNode ?? null,
       get recipe() {
         return recipe;
       },
       replaceLab: (next, count) => {
         recipe = next;
         removed.clear();
-        nodes.splice(0, nodes.length, ...nodeNames(count), ...found);
+        nodes.splice(0, nodes.length, ...nodeNames(count), ...findVariables);
       },
       nextId: (kind) => `${step}.${kind}-${(counts[kind] += 1)}`,
     };
   };
 }
 
-/** The first paragraph that is more than badges. */
-function summaryOf(intro: readonly Block[]): string {
+/** Returns the text of the first paragraph that is more than badges. */
+function extractSummary(intro: readonly Block[]): string {
   const texts = intro.map((block) => (block.type === 'paragraph' ? wordsOf(block.content).trim() : ''));
   return texts.find((text) => text.replaceAll(/\[Image[^\]]*\]/g, '').trim() !== '') ?? '';
 }
 
-/** The anchor of a title. A second `join-node-2` becomes `join-node-2-1`. */
-function freeId(title: string, taken: Set<string>): string {
+/**
+ * Returns the anchor of a title as a unique step ID, and adds it to `taken`. A second `join-node-2` becomes
+ * `join-node-2-1`.
+ */
+function allocateStepId(title: string, taken: Set<string>): string {
   const plain = anchorOf(title);
   let id = plain;
   for (let number = 1; taken.has(id); number += 1) id = `${plain}-${number}`;
@@ -128,8 +142,10 @@ function freeId(title: string, taken: Set<string>): string {
   return id;
 }
 
-/** A check needs a command that fulfils it. Otherwise nobody can be shown how, and nobody can test it. */
-function refuseUnreachable({ blocks }: WalkthroughStep, problems: Problems): void {
+/**
+ * Reports checks without a command that fulfils them. Such a check can neither be solved for the learner nor be tested.
+ */
+function reportUnfulfillableChecks({ blocks }: WalkthroughStep, problems: Problems): void {
   for (const { commands, checks } of tasksOf(blocks)) {
     const [check] = checks;
     if (check === undefined || commands.length > 0) continue;

@@ -3,28 +3,30 @@ import type { RequestContext } from '../../../core/requests/request.ts';
 import type { Markdown } from './markdown.ts';
 import type { Problems } from './problems.ts';
 
-/** What is known while a walkthrough is parsed, from its top to its end. */
+/** The state of the parser while it goes through a walkthrough from top to bottom. */
 export interface Reading {
   readonly problems: Problems;
   readonly markdown: Markdown;
-  /** Null if the front matter names no known recipe. */
+  /** The recipe of the lab at this point, or null if the front matter names no known recipe. */
   readonly recipe: RecipeInfo | null;
-  /** Names of the nodes that exist at this point, and those of `find` as `$name`. Commands can add some. */
+  /**
+   * The names of the nodes that exist at this point, and the variables of `find` as `$name`. Commands can add nodes.
+   */
   readonly nodes: string[];
-  /** Where commands run whose fence names no node. Null if such fences are only shown. */
+  /** The node for commands whose fence names none, or null if such fences are only shown. */
   readonly defaultNode: string | null;
-  /** Names of outputs that earlier commands save. */
+  /** The names under which earlier commands save their output. */
   readonly saved: Set<string>;
   /** Variables that earlier commands set in their shell. */
   readonly assigned: Set<string>;
-  /** Those of `nodes` that earlier commands have removed. Checks can still ask for them. */
+  /** The entries of `nodes` that earlier commands have removed. Checks can still refer to them. */
   readonly removed: Set<string>;
-  /** Lines whose box was read as a check or a choice. */
+  /** The numbers of the lines whose checkbox was parsed as a check or a choice. */
   readonly boxes: Set<number>;
-  /** Continues with another lab, which a command deploys in place of this one. */
+  /** Switches to another lab, which a command deploys in place of this one. */
   replaceLab(recipe: RecipeInfo, nodes: number): void;
   /** All recipes. */
   readonly recipes: RequestContext['recipes'];
-  /** The next id for a command, check or question, e.g. `join-node-2.command-1`. */
+  /** Returns the next ID for a command, check or question, e.g. `join-node-2.command-1`. */
   nextId(kind: 'command' | 'check' | 'question'): string;
 }

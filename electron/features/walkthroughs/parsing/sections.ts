@@ -1,6 +1,6 @@
 import type { Heading, RootContent } from 'mdast';
 
-/** What becomes a step. */
+/** A heading with its content, which becomes a step of the walkthrough. */
 export interface Section {
   readonly heading: Heading;
   readonly content: RootContent[];
@@ -10,17 +10,18 @@ const isHeading = (node: RootContent, depth: number): node is Heading =>
   node.type === 'heading' && node.depth === depth;
 
 /**
- * Splits a file at `##`. A single `#` is its title, but several are steps, too. A file with neither is split at its
- * largest headings. Headings in `<details>` belong to it.
+ * Splits a walkthrough into its introduction and its steps, normally at `##` headings. A single `#` is the title, but
+ * if there are several, they begin steps too. A file with neither is split at its highest headings. Headings inside
+ * `<details>` do not split.
  */
 export function sectionsOf(nodes: readonly RootContent[]): {
   readonly intro: readonly RootContent[];
   readonly steps: readonly Section[];
 } {
-  const headings = unfolded(nodes).filter((node) => node.type === 'heading');
-  const tops = headings.filter(({ depth }) => depth === 1);
-  const below = Math.min(...headings.map(({ depth }) => (depth === 1 ? 7 : depth)));
-  const depths = tops.length > 1 || below === 7 ? [1, 2] : [below];
+  const headings = listNodesOutsideDetails(nodes).filter((node) => node.type === 'heading');
+  const topHeadings = headings.filter(({ depth }) => depth === 1);
+  const highestSubheadingDepth = Math.min(...headings.map(({ depth }) => (depth === 1 ? 7 : depth)));
+  const depths = topHeadings.length > 1 || highestSubheadingDepth === 7 ? [1, 2] : [highestSubheadingDepth];
   const starts = new Set<RootContent>(headings.filter(({ depth }) => depths.includes(depth)));
   const intro: RootContent[] = [];
   const steps: Section[] = [];
@@ -31,15 +32,15 @@ export function sectionsOf(nodes: readonly RootContent[]): {
   const [first, second] = steps;
   const isTitle = first?.heading.depth === 1 && second?.heading.depth === 2 && first.content.length < 2;
   if (isTitle) intro.push(...(steps.shift()?.content ?? []));
-  // Such a heading only names a group of steps.
+  // Drop `#` headings without content, which only name a group of steps.
   return { intro, steps: steps.filter(({ heading, content }) => heading.depth > 1 || content.length > 0) };
 }
 
 /**
- * Without what is between `<details>` and `</details>`, unless an end is missing: that mistake must not take the other
- * steps with it.
+ * Returns the nodes outside `<details>` elements. If an end tag is missing, it returns all nodes, so that this error
+ * does not hide the later steps.
  */
-function unfolded(nodes: readonly RootContent[]): readonly RootContent[] {
+function listNodesOutsideDetails(nodes: readonly RootContent[]): readonly RootContent[] {
   let depth = 0;
   const outside = nodes.filter((node) => {
     const tags = (node.type === 'paragraph' ? node.children : [node]).flatMap((one) =>

@@ -7,11 +7,11 @@ import type { Deed } from '../../terminals/shell-history.ts';
 import type { Recording } from './recording.ts';
 import { proposeChecks } from './true-conditions.ts';
 
-/** Longest title that is made from a command. */
-const titleLength = 60;
+/** The maximum length of a step title that is made from a command. */
+const maxTitleLength = 60;
 
-/** Commands that print a token. */
-const makesToken = /\b(?:add|token|invite)\b/;
+/** Matches commands that print a token. */
+const tokenCommandPattern = /\b(?:add|token|invite)\b/;
 
 /** A command of a draft, whose output can be saved for a later one. */
 interface DraftCommand extends Deed {
@@ -19,9 +19,9 @@ interface DraftCommand extends Deed {
 }
 
 /**
- * The draft of a walkthrough: a step for each command that changed something, with checks for what changed. Commands
- * that changed nothing are in the step of the next one.
- * @param typed commands that were typed on nodes
+ * Builds the Markdown draft of a walkthrough from a recording: a step for each command that changed something, with
+ * checks for what changed. Commands that changed nothing go into the step of the next one.
+ * @param typed the commands that the user typed on nodes
  */
 export function draftOf(
   recording: Recording,
@@ -29,18 +29,19 @@ export function draftOf(
   recipe: RecipeInfo | null,
   minutes: number,
 ): string {
-  const deeds = maskSecrets([...typed, ...recording.deeds].toSorted((a, b) => a.at - b.at));
+  const commands = maskSecrets([...typed, ...recording.deeds].toSorted((a, b) => a.at - b.at));
   const steps: string[] = [];
   let blocks: string[] = [];
-  for (const [index, deed] of deeds.entries()) {
-    blocks.push(fenceOf(deed));
-    const next = deeds[index + 1];
-    // A command of Quorate is noticed by its effect, so what was true before that is what counts.
-    const checks = proposeChecks(recording.before(deed.at), recording.before(next?.at ?? Infinity));
+  for (const [index, command] of commands.entries()) {
+    blocks.push(formatFence(command));
+    const next = commands[index + 1];
+    // Compare the states just before this command and the next. A Quorate command is only detected by its effect, so
+    // the state at its own time already includes that effect.
+    const checks = proposeChecks(recording.before(command.at), recording.before(next?.at ?? Infinity));
     if (checks.length === 0 && next !== undefined) continue;
     steps.push(
       [
-        `## ${titleOf(deed)}`,
+        `## ${deriveTitle(command)}`,
         'Say here what happens, and why.',
         ...blocks,
         ...(checks.length === 0 ? [] : [checks.join('\n')]),
@@ -48,11 +49,11 @@ export function draftOf(
     );
     blocks = [];
   }
-  const front = writeYaml({ title: 'Draft', minutes, ...needsOf(recording.request, recipe) });
-  return `---\n${front}---\n\nSay here in one sentence what one learns.\n\n${steps.join('\n\n')}\n`;
+  const frontMatter = writeYaml({ title: 'Draft', minutes, ...describeLabNeeds(recording.request, recipe) });
+  return `---\n${frontMatter}---\n\nSay here in one sentence what one learns.\n\n${steps.join('\n\n')}\n`;
 }
 
-function needsOf(request: LabRequest | null, recipe: RecipeInfo | null): object {
+function describeLabNeeds(request: LabRequest | null, recipe: RecipeInfo | null): object {
   if (request === null) return {};
   const isDefault = ([key, value]: readonly [string, Setting]) =>
     recipe?.parameters.find((one) => one.key === key)?.default === value;
@@ -66,35 +67,40 @@ function needsOf(request: LabRequest | null, recipe: RecipeInfo | null): object 
   };
 }
 
-function fenceOf({ node, text, save }: DraftCommand): string {
-  const place = node === null ? 'quorate' : `${node}${save === null ? '' : ` save=${save}`}`;
+function formatFence({ node, text, save }: DraftCommand): string {
+  const target = node === null ? 'quorate' : `${node}${save === null ? '' : ` save=${save}`}`;
   // A fence must be longer than those in its text.
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = '`'.repeat(longest + 1);
-  return `${node === null ? '' : `On **${node}**:\n\n`}${fence}bash ${place}\n${text}\n${fence}`;
+  return `${node === null ? '' : `On **${node}**:\n\n`}${fence}bash ${target}\n${text}\n${fence}`;
 }
 
-function titleOf({ text }: Deed): string {
+function deriveTitle({ text }: Deed): string {
   const [line = ''] = text.replace(' $lab', '').split('\n');
-  return line.length > titleLength ? `${line.slice(0, titleLength)}…` : line;
+  return line.length > maxTitleLength ? `${line.slice(0, maxTitleLength)}…` : line;
 }
 
-/** Replaces tokens by `$token`, which the command that printed it saves, and passwords by `$PASSWORD`. */
-function maskSecrets(deeds: readonly Deed[]): readonly DraftCommand[] {
-  const masked = deeds.map((deed): DraftCommand => ({ ...deed, save: null }));
+/**
+ * Replaces each token by a variable such as `$token`, which the command that printed it saves, and passwords by
+ * `$PASSWORD`.
+ */
+function maskSecrets(commands: readonly Deed[]): readonly DraftCommand[] {
+  const masked = commands.map((command): DraftCommand => ({ ...command, save: null }));
   const names = new Map<string, string>();
-  for (const [index, deed] of masked.entries()) {
-    const text = deed.text.replaceAll(tokenPattern, (secret) => {
+  for (const [index, command] of masked.entries()) {
+    const text = command.text.replaceAll(tokenPattern, (secret) => {
       const known = names.get(secret);
       if (known !== undefined) return `$${known}`;
       const name = names.size === 0 ? 'token' : `token${names.size + 1}`;
       names.set(secret, name);
-      const maker = masked.findLastIndex((one, at) => at < index && one.save === null && makesToken.test(one.text));
-      const made = masked[maker];
-      if (made !== undefined) masked[maker] = { ...made, save: name };
+      const producerIndex = masked.findLastIndex(
+        (one, at) => at < index && one.save === null && tokenCommandPattern.test(one.text),
+      );
+      const producer = masked[producerIndex];
+      if (producer !== undefined) masked[producerIndex] = { ...producer, save: name };
       return `$${name}`;
     });
-    masked[index] = { ...(masked[index] ?? deed), text: maskPasswords(text) };
+    masked[index] = { ...(masked[index] ?? command), text: maskPasswords(text) };
   }
   return masked;
 }

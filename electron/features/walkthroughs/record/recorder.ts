@@ -14,16 +14,19 @@ export interface RecorderDeps {
   readonly recipes: Catalogue<Pick<Recipe, 'info' | 'version'>>;
 }
 
-/** Records what is typed and done in a lab, from its creation until {@link close}. */
+/**
+ * Records the commands and changes in one lab, from the recorder's creation until {@link close}, to draft a walkthrough
+ * from them.
+ */
 export class Recorder {
-  /** Milliseconds since 1970. */
+  /** When the recording began, in milliseconds since 1970. */
   readonly since = Date.now();
   readonly #recording = new Recording();
   readonly #unsubscribe: () => void;
 
   /**
-   * @param onBegin called once the state of the lab is known: later changes are recorded
-   * @param onEnd called if the lab no longer exists, or with an error if there is no such lab
+   * @param onBegin called once the state of the lab is known, so that later changes are recorded
+   * @param onEnd called with null when the lab is destroyed, or with an error if there is no such lab
    */
   constructor(
     private readonly lab: string,
@@ -31,20 +34,20 @@ export class Recorder {
     onBegin: () => void,
     onEnd: (error: WireError | null) => void,
   ) {
-    const take = (view: LabView) => {
+    const onView = (view: LabView) => {
       const isFirst = this.#recording.request === null;
       this.#recording.add(view);
       if (isFirst && this.#recording.request !== null) onBegin();
     };
-    this.#unsubscribe = deps.client.subscribe('lab', { lab }, take, onEnd);
+    this.#unsubscribe = deps.client.subscribe('lab', { lab }, onView, onEnd);
   }
 
   /**
-   * Everything until now, as the draft of a walkthrough. Can be asked again.
-   * @throws LabError 'engine/*' if the commands cannot be read from the nodes
+   * Returns everything recorded so far as the draft of a walkthrough. It can be called repeatedly.
+   * @throws LabError 'engine/*' if the typed commands cannot be read from the nodes
    */
   async draft(): Promise<string> {
-    await this.#look();
+    await this.#captureCurrentView();
     const { request } = this.#recording;
     const recipe = (request && knownRecipeOf(this.deps.recipes, request))?.info ?? null;
     const minutes = Math.max(1, Math.round((Date.now() - this.since) / 60_000));
@@ -55,16 +58,19 @@ export class Recorder {
     this.#unsubscribe();
   }
 
-  /** Takes the present state of the lab, since views arrive with a delay. Does nothing if the lab no longer exists. */
-  #look(): Promise<void> {
+  /**
+   * Adds the lab's current view to the recording, because the views of the subscription arrive with a delay. Does
+   * nothing if the lab no longer exists.
+   */
+  #captureCurrentView(): Promise<void> {
     return new Promise((resolve) => {
-      const take = (view: LabView) => {
+      const onView = (view: LabView) => {
         this.#recording.add(view);
         resolve();
-        // It can be called before `subscribe` returns.
+        // Unsubscribe later, because this callback can be called before `subscribe` returns.
         queueMicrotask(() => unsubscribe());
       };
-      const unsubscribe = this.deps.client.subscribe('lab', { lab: this.lab }, take, () => resolve());
+      const unsubscribe = this.deps.client.subscribe('lab', { lab: this.lab }, onView, () => resolve());
     });
   }
 }

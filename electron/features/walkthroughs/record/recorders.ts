@@ -3,7 +3,7 @@ import type { WalkthroughDraft } from '../../../../shared/walkthrough/walkthroug
 import type { FileStore } from '../storage/file-store.ts';
 import { Recorder, type RecorderDeps } from './recorder.ts';
 
-/** The labs that are recorded at the moment. */
+/** The registry of the labs that are being recorded for the draft of a walkthrough. */
 export class Recorders {
   readonly #recorders = new Map<string, Recorder>();
   readonly #watchers = new Set<{ readonly lab: string; readonly push: (since: number | null) => void }>();
@@ -14,8 +14,8 @@ export class Recorders {
   ) {}
 
   /**
-   * Resolves when the recording has begun. Does nothing if the lab is recorded already. The recording ends by itself if
-   * the lab is destroyed.
+   * Starts recording a lab, and resolves when the recording has begun. Does nothing if the lab is already being
+   * recorded. The recording ends by itself if the lab is destroyed.
    * @throws LabError 'input/unknown' if there is no such lab
    */
   async begin(lab: string): Promise<void> {
@@ -32,8 +32,8 @@ export class Recorders {
   }
 
   /**
-   * Ends a recording. It continues if its draft cannot be written.
-   * @throws LabError 'input/unknown' if the lab is not recorded, 'engine/*' if the nodes cannot be read
+   * Ends a recording, and stores and returns its draft. If the draft cannot be written, the recording continues.
+   * @throws LabError 'input/unknown' if the lab is not being recorded, 'engine/*' if the nodes cannot be read
    */
   async end(lab: string): Promise<WalkthroughDraft> {
     const recorder = this.#recorders.get(lab);
@@ -46,8 +46,8 @@ export class Recorders {
   }
 
   /**
-   * Calls back with the time since when a lab is recorded, or null, then after each change. Returns a function that
-   * stops this.
+   * Calls `push` with the start time of the lab's recording, or null if there is none, and again after each change.
+   * Returns a function that unsubscribes.
    */
   watch(lab: string, push: (since: number | null) => void): () => void {
     const watcher = { lab, push };

@@ -3,65 +3,72 @@ import type { NodeView } from '../../../../shared/model/node.ts';
 import type { Deed } from '../../terminals/shell-history.ts';
 import { trueConditions, type TrueCondition } from './true-conditions.ts';
 
-interface Moment {
+interface ConditionsAtTime {
   readonly at: number;
   readonly conditions: ReadonlyMap<string, TrueCondition>;
 }
 
-/** What was seen in a lab while it was recorded. */
+/**
+ * The history of a lab while it is recorded for a walkthrough: which conditions were true when, and which Quorate
+ * commands its changes imply.
+ */
 export class Recording {
-  readonly #moments: Moment[] = [];
-  readonly #deeds: Deed[] = [];
-  #last: LabView | null = null;
+  readonly #history: ConditionsAtTime[] = [];
+  readonly #inferredCommands: Deed[] = [];
+  #lastView: LabView | null = null;
 
   get request(): LabView['request'] | null {
-    return this.#last?.request ?? null;
+    return this.#lastView?.request ?? null;
   }
 
-  /** What Quorate did, from the first view on. */
+  /** The Quorate commands that were inferred from the changes between views. */
   get deeds(): readonly Deed[] {
-    return this.#deeds;
+    return this.#inferredCommands;
   }
 
   add(view: LabView): void {
     if (!view.observed) return;
-    const before = this.#last;
-    this.#last = view;
+    const before = this.#lastView;
+    this.#lastView = view;
     if (before !== null)
-      for (const text of deedsBetween(before, view)) this.#deeds.push({ at: view.at, node: null, text });
+      for (const text of inferCommands(before, view)) this.#inferredCommands.push({ at: view.at, node: null, text });
     const conditions = trueConditions(view);
-    const known = this.#moments.at(-1)?.conditions;
-    const isSame = known?.size === conditions.size && [...conditions.keys()].every((condition) => known.has(condition));
-    if (!isSame) this.#moments.push({ at: view.at, conditions });
+    const previousConditions = this.#history.at(-1)?.conditions;
+    const isSame =
+      previousConditions?.size === conditions.size &&
+      [...conditions.keys()].every((condition) => previousConditions.has(condition));
+    if (!isSame) this.#history.push({ at: view.at, conditions });
   }
 
-  /** What was true just before a time. */
+  /** Returns the conditions that were true just before this time. */
   before(at: number): ReadonlyMap<string, TrueCondition> {
     return (
-      (this.#moments.findLast((moment) => moment.at < at) ?? this.#moments[0])?.conditions ??
+      (this.#history.findLast((moment) => moment.at < at) ?? this.#history[0])?.conditions ??
       new Map<string, TrueCondition>()
     );
   }
 }
 
-/** What Quorate did to the nodes between two views, as its own commands. */
-function deedsBetween(before: LabView, after: LabView): readonly string[] {
+/** Infers the Quorate commands that explain the changes of the nodes between two views. */
+function inferCommands(before: LabView, after: LabView): readonly string[] {
   const members = ({ nodes }: LabView) =>
     nodes.filter(({ auxiliary, state }) => auxiliary === undefined && state !== 'gone');
-  const was = new Map(members(before).map((node) => [node.name, node]));
-  const is = new Map(members(after).map((node) => [node.name, node]));
+  const nodesBefore = new Map(members(before).map((node) => [node.name, node]));
+  const nodesAfter = new Map(members(after).map((node) => [node.name, node]));
   return [
-    ...[...is.values()].flatMap((node) => {
-      const old = was.get(node.name);
+    ...[...nodesAfter.values()].flatMap((node) => {
+      const old = nodesBefore.get(node.name);
       return old === undefined
         ? ['quorate member add $lab']
-        : changes(old, node).map((verb) => `quorate ${verb} $lab ${node.name}`);
+        : inferVerbs(old, node).map((verb) => `quorate ${verb} $lab ${node.name}`);
     }),
-    ...[...was.keys()].filter((name) => !is.has(name)).map((name) => `quorate member remove $lab ${name}`),
+    ...[...nodesBefore.keys()]
+      .filter((name) => !nodesAfter.has(name))
+      .map((name) => `quorate member remove $lab ${name}`),
   ];
 }
 
-function changes(before: NodeView, after: NodeView): readonly string[] {
+function inferVerbs(before: NodeView, after: NodeView): readonly string[] {
   const verbs: string[] = [];
   if (before.state !== after.state) {
     if (after.state === 'stopped') verbs.push(after.ended === 'killed' ? 'kill' : 'stop');

@@ -1,21 +1,22 @@
 import type { LabView } from '../../../../shared/model/lab.ts';
 import { quorumOf } from '../../../../shared/verdict/quorum.ts';
 
-/** A condition that is true in a view, with words for a check. */
+/** A condition that is true in a view of the lab, with the text for a check on it in `words`. */
 export interface TrueCondition {
   readonly condition: string;
   readonly words: string;
-  /** The words once it is no longer true; null if a check for that makes no sense. */
+  /** The text for a check that the condition has become false, or null if such a check makes no sense. */
   readonly gone: string | null;
 }
 
 /**
- * Conditions that are true in a view and could be worth a check once they change, by their text. Empty while the lab
- * does not respond.
+ * Lists the conditions that are true in a view and could become the checks of a recorded walkthrough, keyed by their
+ * text. Parts of the lab that do not respond contribute none.
  */
 export function trueConditions(view: LabView): ReadonlyMap<string, TrueCondition> {
-  const found: TrueCondition[] = [];
-  const add = (condition: string, words: string, gone: string | null = null) => found.push({ condition, words, gone });
+  const conditions: TrueCondition[] = [];
+  const add = (condition: string, words: string, gone: string | null = null) =>
+    conditions.push({ condition, words, gone });
   for (const { name, state, cut } of view.nodes) {
     add(`nodes.${name}.state = ${state}`, `${name} is ${state}`);
     add(`nodes.${name}.cut = ${cut}`, `${name} is ${cut ? 'disconnected' : 'connected'}`);
@@ -42,7 +43,7 @@ export function trueConditions(view: LabView): ReadonlyMap<string, TrueCondition
     add(`entities.${quoted(name)}`, `The ${kind} ${name} exists`, `The ${kind} ${name} is gone`);
     if (state !== null) add(`entities.${quoted(name)}.state = ${state}`, `The ${kind} ${name} is ${state}`);
   }
-  return new Map(found.map((one) => [one.condition, one]));
+  return new Map(conditions.map((one) => [one.condition, one]));
 }
 
 const stateWords = {
@@ -55,27 +56,27 @@ const stateWords = {
 const quoted = (name: string) => (/^[\w/-]+$/.test(name) ? name : `"${name}"`);
 
 /**
- * Most checks that are proposed for one command. Authors remove what is too much more easily than they think of what is
- * missing.
+ * The maximum number of checks that are proposed for one command. It is generous, because authors remove a surplus
+ * check more easily than they think of a missing one.
  */
-const mostChecks = 5;
+const maxChecks = 5;
 
-/** Checks that were open before something was done and are done after it, as Markdown. */
+/** Returns, as Markdown list items, the checks that were unmet before a command and are met after it. */
 export function proposeChecks(
   before: ReadonlyMap<string, TrueCondition>,
   after: ReadonlyMap<string, TrueCondition>,
 ): readonly string[] {
-  const begun = [...after.values()].filter(({ condition }) => !before.has(condition));
-  const ended = [...before.values()].filter(({ condition, gone }) => gone !== null && !after.has(condition));
-  // What is new is a member or exists anyway, so its state says more.
-  const telling = begun.filter(
+  const becameTrue = [...after.values()].filter(({ condition }) => !before.has(condition));
+  const becameFalse = [...before.values()].filter(({ condition, gone }) => gone !== null && !after.has(condition));
+  // Drop the existence check of a new item if there is also a check of its state, which implies it.
+  const mostSpecific = becameTrue.filter(
     ({ condition }) =>
-      !begun.some(
+      !becameTrue.some(
         (other) => other.condition.startsWith(`${condition}.`) || other.condition.startsWith(`${condition} `),
       ),
   );
   return [
-    ...telling.map(({ words, condition }) => `- [ ] ${words} \`${condition}\``),
-    ...ended.map(({ gone, condition }) => `- [ ] ${gone ?? ''} \`not ${condition}\``),
-  ].slice(0, mostChecks);
+    ...mostSpecific.map(({ words, condition }) => `- [ ] ${words} \`${condition}\``),
+    ...becameFalse.map(({ gone, condition }) => `- [ ] ${gone ?? ''} \`not ${condition}\``),
+  ].slice(0, maxChecks);
 }

@@ -2,10 +2,10 @@ import { LabError } from '../../../../shared/errors.ts';
 import type { WalkthroughStep } from '../../../../shared/walkthrough/walkthrough.ts';
 import { questionsOf } from '../tasks.ts';
 
-/** Indexes of the chosen answers, by the id of the question. */
+/** The indexes of the chosen answers, by the ID of the question. */
 type Chosen = Record<string, number[]>;
 
-/** What the learner has answered to the questions of a walkthrough. */
+/** The learner's answers to the multiple-choice questions of a walkthrough. */
 export class Answers {
   readonly #chosen: Map<string, number[]>;
 
@@ -17,19 +17,19 @@ export class Answers {
     return Object.fromEntries(this.#chosen);
   }
 
-  /** Has every question of the step, also those without an answer. */
+  /** Returns the chosen answers for every question of the step, with an empty list for an unanswered one. */
   of({ blocks }: WalkthroughStep): Chosen {
     return Object.fromEntries(questionsOf(blocks).map(({ id }) => [id, this.#chosen.get(id) ?? []]));
   }
 
-  /** Whether every right answer of a step was chosen. Wrong ones before it do not matter. */
+  /** Whether every right answer of a step was chosen. Wrong choices do not count against it. */
   areRight({ blocks }: WalkthroughStep): boolean {
     return questionsOf(blocks).every(({ id, choices }) =>
       choices.every(({ right }, index) => !right || this.#chosen.get(id)?.includes(index) === true),
     );
   }
 
-  /** @throws LabError 'input/unknown' if the step has no such answer */
+  /** Records a choice. @throws LabError 'input/unknown' if the step has no such answer */
   choose({ blocks }: WalkthroughStep, question: string, choice: number): void {
     if (questionsOf(blocks).find(({ id }) => id === question)?.choices[choice] === undefined)
       throw new LabError('input/unknown', 'There is no such answer in this step.', { field: 'choice' });

@@ -11,8 +11,9 @@ import { tasksOf } from '../tasks.ts';
 type ChangeClient = Pick<Client, 'call' | 'subscribe'>;
 
 /**
- * Puts the lab into the state in which a step begins, and shows that step: restores the latest snapshot before it,
- * checks the restored lab, then plays the steps in between. Without any snapshot the lab is deployed again.
+ * Jumps to a step of a walkthrough: brings the lab into the state in which that step begins, and shows it. It restores
+ * the latest snapshot up to that step, verifies the restored lab, and replays the steps in between. Without any
+ * snapshot, the lab is deployed again.
  */
 export async function jumpTo(
   session: Session,
@@ -23,26 +24,30 @@ export async function jumpTo(
   const { steps } = session.walkthrough;
   if (steps[target] === undefined)
     throw new LabError('input/invalid', `There is no step ${target + 1}.`, { field: 'step' });
-  await session.work('jump', async (say) => {
+  await session.work('jump', async (reportProgress) => {
     const { snapshots } = session;
     await snapshots.refresh();
-    const from = steps.findLastIndex((_, index) => index <= target && snapshots.has(index));
-    // A step that begins with a new lab does not depend on the ones before it.
-    const fresh = steps.findLastIndex((step, index) => index < target && replacementsIn(step).length > 0);
-    const begin = Math.max(0, from, fresh);
-    session.commands.forgetFrom(begin);
-    session.nodes.forgetFrom(begin);
-    if (fresh > from) say(`Step ${fresh + 1}`);
-    else if (from === -1) await deployAgain(session, client, signal, say);
+    const snapshotStep = steps.findLastIndex((_, index) => index <= target && snapshots.has(index));
+    // A step that deploys a new lab does not depend on earlier steps, so the replay can start there.
+    const deployStep = steps.findLastIndex((step, index) => index < target && replacementsIn(step).length > 0);
+    const firstReplayedStep = Math.max(0, snapshotStep, deployStep);
+    session.commands.forgetFrom(firstReplayedStep);
+    session.nodes.forgetFrom(firstReplayedStep);
+    if (deployStep > snapshotStep) reportProgress(`Step ${deployStep + 1}`);
+    else if (snapshotStep === -1) await deployAgain(session, client, signal, reportProgress);
     else {
-      await snapshots.restore(from, signal, (runId) => say(`Restoring the start of step ${from + 1}`, runId));
-      say(`Checking the start of step ${from + 1}`);
-      await snapshots.verify(from, signal);
+      await snapshots.restore(snapshotStep, signal, (runId) =>
+        reportProgress(`Restoring the start of step ${snapshotStep + 1}`, runId),
+      );
+      reportProgress(`Checking the start of step ${snapshotStep + 1}`);
+      await snapshots.verify(snapshotStep, signal);
     }
-    for (let index = begin; index < target; index += 1)
-      await playStep(index, session, client, signal, (line, runId) => say(`Step ${index + 1}: ${line}`, runId));
-    if (from !== target && snapshots.canSave(target)) {
-      say(`Saving the start of step ${target + 1}`);
+    for (let index = firstReplayedStep; index < target; index += 1)
+      await playStep(index, session, client, signal, (line, runId) =>
+        reportProgress(`Step ${index + 1}: ${line}`, runId),
+      );
+    if (snapshotStep !== target && snapshots.canSave(target)) {
+      reportProgress(`Saving the start of step ${target + 1}`);
       await snapshots.take(target, signal);
     }
     session.show(target);
@@ -54,11 +59,11 @@ async function playStep(
   session: Session,
   client: ChangeClient,
   signal: AbortSignal,
-  say: Say,
+  reportProgress: Say,
 ): Promise<void> {
   const run = (command: CommandBlock) => {
-    say(lineOf(session, command));
-    return session.commands.run(command, signal, { onRun: say });
+    reportProgress(lineOf(session, command));
+    return session.commands.run(command, signal, { onRun: reportProgress });
   };
   await session.nodes.find(index, signal);
   for (const task of tasksOf(session.walkthrough.steps[index]?.blocks ?? [])) {
@@ -71,9 +76,9 @@ async function deployAgain(
   { lab, walkthrough, snapshots, shell }: Session,
   client: ChangeClient,
   signal: AbortSignal,
-  say: Say,
+  reportProgress: Say,
 ): Promise<void> {
-  await replaceLab(client, lab, walkthrough.needs, signal, say);
+  await replaceLab(client, lab, walkthrough.needs, signal, reportProgress);
   shell.replaceSaved(new Map());
   await snapshots.take(0, signal);
 }

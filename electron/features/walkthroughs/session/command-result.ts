@@ -1,33 +1,35 @@
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import type { CommandEnd } from '../../terminals/shell-commands.ts';
 
-/** What a command did. Secrets are masked. */
+/** The result of running a command of a walkthrough. Secrets are masked. */
 export interface CommandResult {
   readonly line: string;
   readonly succeeded: boolean;
-  /** Null for Quorate's own commands, and if the command did not end by itself. */
+  /** The exit code. Null for Quorate's own commands, and if the command did not exit by itself. */
   readonly exitCode: number | null;
-  /** Both streams. */
+  /** The command's stdout and stderr. */
   readonly output: string;
-  /** Why it did not succeed, as a sentence; empty if it did. */
+  /** Why the command did not succeed, as a sentence; empty if it did. */
   readonly why: string;
 }
 
-/** 128 + SIGINT. */
-const interrupted = 130;
+/** The exit code after Ctrl-C: 128 + SIGINT. */
+const interruptedExitCode = 130;
 
-/** Why a command on a node does not count as a success; empty if it does. */
+/** Returns why a command on a node does not count as a success, or an empty string if it does. */
 export function whyFailed({ save }: CommandBlock, { exitCode, output }: CommandEnd): string {
   if (exitCode === null) return 'Its shell ended before it did.';
-  if (exitCode === interrupted) return 'It was interrupted.';
+  if (exitCode === interruptedExitCode) return 'It was interrupted.';
   if (exitCode !== 0) return `It failed with exit code ${exitCode}.`;
   if (save === null) return '';
   if (output === null) return `Its output is too long to be saved as \`$${save}\`.`;
   return output.trim() === '' ? `It printed nothing to save as \`$${save}\`.` : '';
 }
 
-/** Whether a command did what its step says. One that is meant to fail has to do so by itself. */
+/**
+ * Whether a command had the expected outcome. One that is marked `fails` must fail by itself, not by an interruption.
+ */
 export function isAsMeant({ fails, node }: CommandBlock, { succeeded, exitCode }: CommandResult): boolean {
   if (!fails) return succeeded;
-  return !succeeded && (node === null || (exitCode !== null && exitCode !== 0 && exitCode !== interrupted));
+  return !succeeded && (node === null || (exitCode !== null && exitCode !== 0 && exitCode !== interruptedExitCode));
 }

@@ -2,17 +2,19 @@ import type { CommandState } from '../../../../shared/walkthrough/view.ts';
 import type { CommandBlock } from '../../../../shared/walkthrough/walkthrough.ts';
 import { isAsMeant, type CommandResult } from './command-result.ts';
 
-/** Lines at the end of an output that the pane shows. */
+/** The number of lines at the end of an output that the walkthrough pane shows. */
 const shownLines = 40;
-/** The exit code of timeout(1) at its limit. */
-const timedOut = 124;
+/** The exit code of timeout(1) when the time is up. */
+const timeoutExitCode = 124;
 
 const untried: CommandState = { state: 'todo', note: '', output: '' };
 
-/** How the commands of a walkthrough went, since its lab was last restored. */
+/**
+ * Tracks the state of each command of a walkthrough (to do, running, done or failed) since its lab was last restored.
+ */
 export class CommandStates {
   readonly #states = new Map<string, CommandState>();
-  /** Number of runs at the moment, by id. */
+  /** The number of runs in progress, by command ID. */
   readonly #running = new Map<string, number>();
 
   constructor(private readonly onChange: () => void) {}
@@ -22,12 +24,12 @@ export class CommandStates {
     return (this.#running.get(id) ?? 0) > 0 ? { ...untried, state: 'running' } : last;
   }
 
-  /** Whether it once went as meant, even if it is running again. */
+  /** Whether the command has had its expected outcome once, even if it is running again. */
   isDone({ id }: CommandBlock): boolean {
     return this.#states.get(id)?.state === 'done';
   }
 
-  /** Shows a command as running, until the returned function is called. */
+  /** Marks a command as running until the returned function is called. */
   begin({ id }: CommandBlock): () => void {
     const count = (change: number) => {
       this.#running.set(id, (this.#running.get(id) ?? 0) + change);
@@ -37,14 +39,21 @@ export class CommandStates {
     return () => count(-1);
   }
 
-  /** A command that once went as meant stays done. @param isSeen a terminal shows its output */
-  end(command: CommandBlock, result: CommandResult, isSeen: boolean): void {
-    const isGood = isAsMeant(command, result);
-    const isDone = isGood || this.isDone(command);
-    const isShown = !isSeen || !isDone;
+  /**
+   * Records the result of a run. A command that has had its expected outcome once stays done.
+   * @param isInTerminal whether a terminal shows the output, so that the pane only repeats it after a failure
+   */
+  end(command: CommandBlock, result: CommandResult, isInTerminal: boolean): void {
+    const isExpected = isAsMeant(command, result);
+    const isDone = isExpected || this.isDone(command);
+    const isShown = !isInTerminal || !isDone;
     this.#states.set(command.id, {
       state: isDone ? 'done' : 'failed',
-      note: isGood ? expectedNote(command, result) : isDone ? secondNote(command) : failureNote(command, result),
+      note: isExpected
+        ? expectedNote(command, result)
+        : isDone
+          ? failedRepeatNote(command)
+          : failureNote(command, result),
       output: isShown ? result.output.split('\n').slice(-shownLines).join('\n') : '',
     });
     this.onChange();
@@ -57,14 +66,15 @@ export class CommandStates {
 
 function expectedNote({ fails, text }: CommandBlock, { exitCode, output }: CommandResult): string {
   if (!fails || exitCode === null) return '';
-  const how = exitCode === timedOut && /\btimeout /.test(text) ? 'It ran into its time limit' : 'It failed';
+  const how = exitCode === timeoutExitCode && /\btimeout /.test(text) ? 'It ran into its time limit' : 'It failed';
   return `${how}, with exit code ${exitCode}${output === '' ? ' and without a message' : ''}.`;
 }
 
 const failureNote = ({ fails }: CommandBlock, { succeeded, why }: CommandResult): string =>
   fails && succeeded ? 'It was meant to fail, but it succeeded.' : why;
 
-function secondNote({ fails, save }: CommandBlock): string {
-  const kept = save === null ? 'The earlier one still counts.' : `\`$${save}\` keeps its value from the earlier one.`;
-  return `The last run ${fails ? 'went differently' : 'failed'}. ${kept}`;
+function failedRepeatNote({ fails, save }: CommandBlock): string {
+  const earlierRunNote =
+    save === null ? 'The earlier one still counts.' : `\`$${save}\` keeps its value from the earlier one.`;
+  return `The last run ${fails ? 'went differently' : 'failed'}. ${earlierRunNote}`;
 }

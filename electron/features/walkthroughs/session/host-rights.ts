@@ -3,17 +3,20 @@ import { rightsOf, type ExistingLab } from '../../../../shared/walkthrough/right
 import type { WalkthroughFile } from '../../../../shared/walkthrough/walkthrough.ts';
 
 /**
- * Stands among the confirmed conditions of a walkthrough if rights over the host were confirmed, too. No condition
- * looks like this.
+ * The marker that is stored among a walkthrough's confirmed conditions if the user has also confirmed its privileges on
+ * the host. It cannot be mistaken for a condition.
  */
 export const hostRightsMark = '(rights over the host)';
 
-const overHost = ({ shipped, labs = [] }: WalkthroughFile, existing: ExistingLab | null = null) =>
+const listHostRights = ({ shipped, labs = [] }: WalkthroughFile, existing: ExistingLab | null = null) =>
   shipped ? [] : rightsOf(labs, existing).overHost;
 
-/** @throws LabError 'input/invalid' if the file of somebody else would get rights over the host */
+/**
+ * Refuses a walkthrough that is not shipped with Quorate and whose labs would get privileges on the host machine.
+ * @throws LabError 'input/invalid' with those privileges as its detail
+ */
 export function refuseHostRights(file: WalkthroughFile, existing: ExistingLab | null): void {
-  const rights = overHost(file, existing);
+  const rights = listHostRights(file, existing);
   if (rights.length === 0) return;
   throw new LabError('input/invalid', 'This walkthrough gets rights over this machine.', {
     field: 'hostRights',
@@ -22,9 +25,12 @@ export function refuseHostRights(file: WalkthroughFile, existing: ExistingLab | 
   });
 }
 
-/** A file can be edited after it was confirmed. If it then asks for rights over the host, that is its mistake. */
+/**
+ * Returns the file unchanged, or as invalid if it needs privileges on the host that the user has not confirmed. That
+ * happens if it is edited after the confirmation.
+ */
 export function withinRights(file: WalkthroughFile, confirmed: readonly string[]): WalkthroughFile {
-  if (confirmed.includes(hostRightsMark) || overHost(file).length === 0) return file;
+  if (confirmed.includes(hostRightsMark) || listHostRights(file).length === 0) return file;
   const message = 'It asks for rights over this machine that were not confirmed.';
   return { ...file, walkthrough: null, problems: [{ line: 1, column: 1, message, fix: 'Open the file again.' }] };
 }

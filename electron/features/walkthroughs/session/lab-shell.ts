@@ -15,14 +15,14 @@ import { isSecret } from '../../../lib/secrets/is-secret.ts';
 import { performAction, withNodesMeant } from './perform-action.ts';
 import { fillIn, variablesIn, withVariables } from '../variables.ts';
 
-/** Milliseconds for one command. A join can wait for a slow election. */
-const commandTimeout = 120_000;
+/** The timeout for one command. A join can wait for a slow election. */
+const commandTimeoutMs = 120_000;
 
 /**
- * Runs its argument as `bash -e -o pipefail` would, except that a broken pipe is no failure. A terminal judges a
- * command in the same way.
+ * A script that runs its argument as `bash -e -o pipefail` would, except that a broken pipe is not a failure. Commands
+ * in a terminal are judged in the same way.
  */
-const strictly = [
+const strictShellScript = [
   'set -o pipefail',
   `trap 'for __status in $? "\${PIPESTATUS[@]}"; do case $__status in 0 | ${brokenPipe}) ;; *) exit $__status ;; esac; done' ERR`,
   `trap '[ $? != ${brokenPipe} ] || exit 0' EXIT`,
@@ -31,15 +31,19 @@ const strictly = [
 
 export interface RunOptions {
   readonly terminal?: IdleShell | null;
-  /** Gets the runs that one of Quorate's own commands starts. */
+  /** Receives the runs that a Quorate command starts. */
   readonly onRun?: Parameters<typeof performAction>[4];
 }
 
-/** Runs the commands of a walkthrough in its lab, and keeps the output that they save. */
+/**
+ * Runs the commands of a walkthrough in its lab, and stores the outputs that they save as variables for later commands.
+ */
 export class LabShell {
   readonly #saved = new Map<string, string>();
   readonly #secrets = new Secrets();
-  /** Engine ids by the names of nodes. A snapshot replaces the nodes, and so their ids. */
+  /**
+   * A cache of the engine's IDs by node name. An ID can become stale, because restoring a snapshot replaces the nodes.
+   */
   readonly #ids = new Map<string, string>();
 
   constructor(
@@ -47,13 +51,13 @@ export class LabShell {
     private readonly deps: {
       readonly client: Pick<Client, 'call' | 'subscribe'>;
       readonly engine: Pick<Engine, 'exec' | 'list'>;
-      /** Gets a sentence about the node that the role of a check is. */
+      /** Receives a sentence about the node to which the role in a check was resolved. */
       readonly onRole?: (sentence: string) => void;
     },
     private readonly onSaved: () => void = () => undefined,
   ) {}
 
-  readonly #say = (sentence: string) => this.deps.onRole?.(sentence);
+  readonly #reportRole = (sentence: string) => this.deps.onRole?.(sentence);
 
   #save(name: string, output: string): void {
     const value = output.trim();
@@ -65,12 +69,12 @@ export class LabShell {
     return this.#saved.has(name);
   }
 
-  /** The text of a command with the saved values, as Quorate types it. */
+  /** Returns the text of a command with the saved values filled in, as Quorate types it. */
   fill({ text }: Pick<CommandBlock, 'text'>): string {
     return fillIn(text, this.variables);
   }
 
-  /** The text of a command with the names of the saved values, as the learner can type it. */
+  /** Returns the text of a command with the saved values left as variables, as the learner can type it. */
   asShown({ text }: Pick<CommandBlock, 'text'>): string {
     return withVariables(fillIn(text, new Map([['lab', this.lab]])), [...this.#saved.keys()]);
   }
@@ -84,12 +88,12 @@ export class LabShell {
     return this.#secrets.mask(text);
   }
 
-  /** A copy of everything that was saved. It can contain secrets. */
+  /** A copy of all saved outputs. It can contain secrets. */
   get saved(): ReadonlyMap<string, string> {
     return new Map(this.#saved);
   }
 
-  /** Returns to what was saved earlier, because the lab returned to that time. */
+  /** Replaces the saved outputs by earlier ones, after the lab was restored to that time. */
   replaceSaved(saved: ReadonlyMap<string, string>): void {
     this.#saved.clear();
     for (const [name, value] of saved) this.#save(name, value);
@@ -97,8 +101,9 @@ export class LabShell {
   }
 
   /**
-   * Runs a command on its node, in a terminal if it gets one.
-   * @throws LabError 'cancelled', 'engine/*', 'node/not-running'; a command that fails is a result
+   * Runs a command: on its node, in `terminal` if one is given, or as a Quorate action. A command that fails is
+   * returned as a result.
+   * @throws LabError 'cancelled', 'engine/*', 'node/not-running'
    */
   async run(
     command: CommandBlock,
@@ -106,20 +111,23 @@ export class LabShell {
     { terminal = null, onRun }: RunOptions = {},
   ): Promise<CommandResult> {
     const line = this.fill(command);
-    if (command.node === null) return this.#act(command, line, signal, onRun);
-    const options = { timeout: commandTimeout, signal };
-    const late = (result: CommandResult) => ({ ...result, why: `It was ended after ${commandTimeout / 1000} s.` });
+    if (command.node === null) return this.#runAction(command, line, signal, onRun);
+    const options = { timeout: commandTimeoutMs, signal };
+    const asTimedOut = (result: CommandResult) => ({
+      ...result,
+      why: `It was ended after ${commandTimeoutMs / 1000} s.`,
+    });
     if (terminal !== null) {
       const end = await terminal.typist.type(line, options);
-      return end.timedOut ? late(this.take(command, end)) : this.take(command, end);
+      return end.timedOut ? asTimedOut(this.take(command, end)) : this.take(command, end);
     }
-    const words = ['bash', '-c', strictly, 'bash', this.#script(line)];
-    const { exitCode, stdout, stderr, timedOut } = await this.#exec(command.node, words, options);
+    const argv = ['bash', '-c', strictShellScript, 'bash', this.#withAssignments(line)];
+    const { exitCode, stdout, stderr, timedOut } = await this.#exec(command.node, argv, options);
     const result = this.take(command, { exitCode, output: stdout }, `${stdout}${stderr}`);
-    return timedOut ? late(result) : result;
+    return timedOut ? asTimedOut(result) : result;
   }
 
-  /** Takes the end of a command on a node. Its output is saved only if it succeeded. */
+  /** Builds the result of a command that has ended on a node, and saves its output if it succeeded and has `save`. */
   take(command: CommandBlock, end: CommandEnd, printed = end.output ?? ''): CommandResult {
     const line = this.fill(command);
     const why = whyFailed(command, end);
@@ -132,55 +140,62 @@ export class LabShell {
   }
 
   /**
-   * Runs the command of a check, in a shell that ends at the first line that fails.
-   * @param word a node, or a role, which is looked up each time
+   * Runs the command of a check, in a shell that exits at the first failing line.
+   * @param nodeOrRole a node, or a role, which is resolved on each call
    */
-  async exec(word: string, line: string, options: ExecOptions): Promise<ExecResult> {
-    const [name = word] = await nodesMeant(
+  async exec(nodeOrRole: string, line: string, options: ExecOptions): Promise<ExecResult> {
+    const [name = nodeOrRole] = await nodesMeant(
       this.deps.client,
-      { lab: this.lab, words: [word] },
-      this.#say,
+      { lab: this.lab, words: [nodeOrRole] },
+      this.#reportRole,
       options.signal,
     );
-    return this.#exec(name, ['bash', '-ec', this.#script(line)], options);
+    return this.#exec(name, ['bash', '-ec', this.#withAssignments(line)], options);
   }
 
-  /** Begins with the values that were not filled in. */
-  #script(line: string): string {
+  /** Prefixes a command with assignments of the saved values that are still variables in it. */
+  #withAssignments(line: string): string {
     const used = variablesIn(line);
     return `${assignments(new Map([...this.#saved].filter(([name]) => used.has(name))))}${line}`;
   }
 
   async #exec(name: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
-    const known = this.#ids.get(name);
-    if (known !== undefined) {
+    const cachedId = this.#ids.get(name);
+    if (cachedId !== undefined) {
       try {
-        return await this.deps.engine.exec(known, command, options);
+        return await this.deps.engine.exec(cachedId, command, options);
       } catch (thrown) {
-        // Nothing ran yet if the node is gone or stopped. After other errors it may have.
+        // Retry with a fresh ID only if the node is gone or stopped, because then nothing has run. After other errors,
+        // the command may have run.
         const isUnstarted = ['engine/not-found', 'node/not-running'].includes(toWireError(thrown).code);
         if (!isUnstarted) throw thrown;
         this.#ids.delete(name);
       }
     }
-    const { id } = await this.#node(name);
+    const { id } = await this.#findNode(name);
     const result = await this.deps.engine.exec(id, command, options);
     this.#ids.set(name, id);
     return result;
   }
 
-  async #act(
+  async #runAction(
     command: CommandBlock,
     line: string,
     signal: AbortSignal,
     onRun: RunOptions['onRun'],
   ): Promise<CommandResult> {
     if (command.action === null) throw new LabError('internal', `"${line}" has no action.`);
-    const said: string[] = [];
+    const messages: string[] = [];
     try {
-      const action = await withNodesMeant(this.deps.client, this.lab, command.action, (one) => said.push(one), signal);
+      const action = await withNodesMeant(
+        this.deps.client,
+        this.lab,
+        command.action,
+        (one) => messages.push(one),
+        signal,
+      );
       await performAction(this.deps.client, this.lab, action, signal, onRun);
-      return { line, succeeded: true, exitCode: null, output: said.join('\n'), why: '' };
+      return { line, succeeded: true, exitCode: null, output: messages.join('\n'), why: '' };
     } catch (thrown) {
       const { code, message, fix = '' } = toWireError(thrown);
       if (code === 'cancelled' || code.startsWith('engine/')) throw thrown;
@@ -188,7 +203,7 @@ export class LabShell {
     }
   }
 
-  async #node(name: string): Promise<FoundNode> {
+  async #findNode(name: string): Promise<FoundNode> {
     const { nodes, missing } = await this.deps.engine.list(this.lab);
     const found = nodes.find(({ node }) => node === name);
     if (found !== undefined) return found;

@@ -9,26 +9,27 @@ import { readCondition, type Condition } from '../checks/conditions.ts';
 import type { LabShell } from './lab-shell.ts';
 
 /**
- * Milliseconds between two runs of the command of a check: at least this, while it is open and once it is done. One
- * that takes longer runs less often, so that it uses no more than 1 % of a core, but at least every `most`.
+ * The intervals between two runs of a check's command. `openMs` and `doneMs` are the minimums while the check is unmet
+ * and once it is met. A slow command runs less often: the interval is `durationFactor` times its duration, so that it
+ * uses at most 1 % of a core, but never longer than `maxMs`.
  */
-const pause = { open: 2000, done: 6000, share: 100, most: 10_000 };
-/** Milliseconds for such a command. */
-const commandTimeout = 5000;
+const intervals = { openMs: 2000, doneMs: 6000, durationFactor: 100, maxMs: 10_000 };
+/** The timeout for the command of a check. */
+const commandTimeoutMs = 5000;
 
-const unconfirmed = 'Its command is new in the file. Start the walkthrough again to confirm it.';
+const unconfirmedMessage = 'Its command is new in the file. Start the walkthrough again to confirm it.';
 
-interface Asked {
+interface ParsedCheck {
   readonly check: Check;
   readonly condition: Condition;
 }
 
 /**
- * Asks the checks of one step again and again, until it is closed: conditions on the lab with each new view of it,
- * commands at intervals.
+ * Evaluates the checks of one walkthrough step continuously, until it is closed: conditions on the lab with each new
+ * view, and commands at intervals.
  */
 export class LiveChecks {
-  readonly #asked: readonly Asked[];
+  readonly #checks: readonly ParsedCheck[];
   readonly #views = new Map<string, CheckView>();
   readonly #closing = new AbortController();
   readonly #timers = new Map<string, NodeJS.Timeout>();
@@ -39,29 +40,30 @@ export class LiveChecks {
       readonly shell: LabShell;
       readonly client: Pick<Client, 'subscribe'>;
       readonly checks: readonly Check[];
-      /** Whether the command of a condition may run without another question. */
+      /** Whether the user has confirmed the command of a condition, or it needs no confirmation. */
       readonly mayRun: (condition: string) => boolean;
       readonly onChange: (views: Readonly<Record<string, CheckView>>) => void;
     },
   ) {
-    this.#asked = deps.checks.flatMap((check) => {
+    this.#checks = deps.checks.flatMap((check) => {
       const condition = readCondition(check.condition);
-      // The parser has refused others.
+      // The walkthrough's parser has already rejected invalid conditions.
       return typeof condition === 'string' ? [] : [{ check, condition }];
     });
-    const isAllowed = ({ check, condition }: Asked) => condition.kind === 'view' || deps.mayRun(check.condition);
-    for (const one of this.#asked) {
-      const message = isAllowed(one) ? '' : unconfirmed;
-      this.#views.set(one.check.id, { state: 'unknown', message, since: Date.now() });
+    const isAllowed = ({ check, condition }: ParsedCheck) => condition.kind === 'view' || deps.mayRun(check.condition);
+    for (const parsedCheck of this.#checks) {
+      const message = isAllowed(parsedCheck) ? '' : unconfirmedMessage;
+      this.#views.set(parsedCheck.check.id, { state: 'unknown', message, since: Date.now() });
     }
     const lab = deps.shell.lab;
     this.#unwatch = followLab(
       deps.client,
       lab,
       (view) => this.#onView(view),
-      () => this.#answerAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
+      () => this.#setAll({ state: 'unknown', message: `There is no lab ${lab}.` }),
     );
-    for (const one of this.#asked) if (one.condition.kind === 'command' && isAllowed(one)) this.#askCommand(one);
+    for (const parsedCheck of this.#checks)
+      if (parsedCheck.condition.kind === 'command' && isAllowed(parsedCheck)) this.#pollCommand(parsedCheck);
   }
 
   get views(): Readonly<Record<string, CheckView>> {
@@ -75,51 +77,51 @@ export class LiveChecks {
   }
 
   #onView(view: LabView): void {
-    const answers = this.#asked.flatMap(({ check, condition }): [string, Answer][] =>
+    const results = this.#checks.flatMap(({ check, condition }): [string, Answer][] =>
       condition.kind === 'view' ? [[check.id, askView(condition, view)]] : [],
     );
-    this.#notify(answers);
+    this.#notify(results);
   }
 
-  #askCommand(one: Asked): void {
-    if (one.condition.kind !== 'command') return;
-    const { node, command } = one.condition;
+  #pollCommand(parsedCheck: ParsedCheck): void {
+    if (parsedCheck.condition.kind !== 'command') return;
+    const { node, command } = parsedCheck.condition;
     const { shell } = this.deps;
     const signal = this.#closing.signal;
-    const began = performance.now();
+    const startedAt = performance.now();
     void shell
-      .exec(node, shell.fill({ text: command }), { timeout: commandTimeout, signal })
+      .exec(node, shell.fill({ text: command }), { timeout: commandTimeoutMs, signal })
       .then(({ exitCode, stdout, stderr, timedOut }): Answer => {
         if (timedOut)
-          return { state: 'unknown', message: `The command did not end within ${commandTimeout / 1000} s.` };
+          return { state: 'unknown', message: `The command did not end within ${commandTimeoutMs / 1000} s.` };
         return askCommand(node, exitCode, shell.mask(`${stdout}\n${stderr}`));
       })
       .catch((thrown: unknown): Answer => ({ state: 'unknown', message: toWireError(thrown).message }))
-      .then((answer) => {
+      .then((result) => {
         if (signal.aborted) return;
-        this.#notify([[one.check.id, answer]]);
-        const took = performance.now() - began;
-        const interval = Math.max(
-          answer.state === 'done' ? pause.done : pause.open,
-          Math.min(pause.most, took * pause.share),
+        this.#notify([[parsedCheck.check.id, result]]);
+        const durationMs = performance.now() - startedAt;
+        const intervalMs = Math.max(
+          result.state === 'done' ? intervals.doneMs : intervals.openMs,
+          Math.min(intervals.maxMs, durationMs * intervals.durationFactor),
         );
         this.#timers.set(
-          one.check.id,
-          setTimeout(() => this.#askCommand(one), interval),
+          parsedCheck.check.id,
+          setTimeout(() => this.#pollCommand(parsedCheck), intervalMs),
         );
       });
   }
 
-  #answerAll(answer: Answer): void {
-    this.#notify(this.#asked.map(({ check }) => [check.id, answer]));
+  #setAll(result: Answer): void {
+    this.#notify(this.#checks.map(({ check }) => [check.id, result]));
   }
 
-  #notify(answers: readonly (readonly [string, Answer])[]): void {
+  #notify(results: readonly (readonly [string, Answer])[]): void {
     let hasChanged = false;
-    for (const [id, { state, message }] of answers) {
-      const before = this.#views.get(id);
-      if (before?.state === state && before.message === message) continue;
-      const since = before?.state === state ? before.since : Date.now();
+    for (const [id, { state, message }] of results) {
+      const previous = this.#views.get(id);
+      if (previous?.state === state && previous.message === message) continue;
+      const since = previous?.state === state ? previous.since : Date.now();
       this.#views.set(id, { state, message, since });
       hasChanged = true;
     }

@@ -77,7 +77,7 @@ const standbySchema = v.object({
   stages: v.optional(v.record(v.string(), v.nullable(v.string()))),
 });
 
-const report = v.object({
+const reportSchema = v.object({
   /** Whether the server is a standby, or is still in crash recovery. */
   recovery: v.boolean(),
   /** The system identifier, which a primary and all its standbys share. */
@@ -130,7 +130,7 @@ const report = v.object({
  * What a PostgreSQL server reports about itself and its standbys. It has the findings from the log, but not the log
  * itself, whose statements can contain passwords.
  */
-export type ServerReport = Omit<v.InferOutput<typeof report>, 'log'> & Logged;
+export type ServerReport = Omit<v.InferOutput<typeof reportSchema>, 'log'> & Logged;
 
 /**
  * Validates and parses a server's report.
@@ -138,7 +138,7 @@ export type ServerReport = Omit<v.InferOutput<typeof report>, 'log'> & Logged;
  * @throws LabError 'source/unreadable'
  */
 export function readReport(value: unknown, node: string): ServerReport {
-  const parsed = v.safeParse(report, value);
+  const parsed = v.safeParse(reportSchema, value);
   if (!parsed.success)
     throw new LabError('source/unreadable', `PostgreSQL's report cannot be read: ${v.summarize(parsed.issues)}`);
   const { log, ...fields } = parsed.output;

@@ -5,71 +5,80 @@ import type { Value } from '../find-in-view.ts';
 import { counted, databaseAt, databaseName, roleWords, subjectOf, type Database } from './subjects.ts';
 
 /**
- * Words for the value of a field.
+ * Describes the observed value of a field, for the message of a walkthrough check that is not met yet.
  * @param still `still ` if the check waits for this value to go away, otherwise empty
  */
-export type FieldWords = (seen: Value, still: string) => string;
+export type FieldWords = (observed: Value, still: string) => string;
 
-const replicaAt = ({ owners }: Value) => owners[1] as unknown as Replica;
+const getReplica = ({ owners }: Value) => owners[1] as unknown as Replica;
 
-/** What is true of a database, for each field below `databases` that needs more than its name and value. */
+/**
+ * The describers for the fields below `databases` that need a better sentence than their name and value, by field path.
+ */
 export const databaseWords: Readonly<Record<string, FieldWords>> = {
-  'databases.electionTimer': (seen) =>
-    `the election timer of ${subjectOf(seen)} is ${seen.value === null ? 'not known yet' : `${String(seen.value)} ms`}`,
-  'databases.quorum.state': (seen, still) => stateOf(databaseAt(seen), still),
-  'databases.quorum.leader': (seen, still) => {
-    const database = databaseAt(seen);
+  'databases.electionTimer': (observed) =>
+    `the election timer of ${subjectOf(observed)} is ${observed.value === null ? 'not known yet' : `${String(observed.value)} ms`}`,
+  'databases.quorum.state': (observed, still) => describeQuorumState(databaseAt(observed), still),
+  'databases.quorum.leader': (observed, still) => {
+    const database = databaseAt(observed);
     const { leader } = database.quorum;
-    return leader === null ? stateOf(database, '') : leads(leader, database, still);
+    return leader === null ? describeQuorumState(database, '') : describeLeader(leader, database, still);
   },
-  'databases.quorum.voters': (seen) => `${subjectOf(seen)} has ${counted(seen.value, 'voter')}`,
-  'databases.quorum.needed': (seen) => `${subjectOf(seen)} needs ${counted(seen.value, 'vote')}`,
-  'databases.quorum.answering': (seen) => responding(databaseAt(seen)),
-  'databases.quorum.canLose': (seen) =>
-    `${subjectOf(seen)} ${seen.value === 0 ? 'cannot lose a node' : `can lose ${counted(seen.value, 'node')}`}`,
-  'databases.quorum.term': term,
-  'databases.replicas.term': term,
-  'databases.replicas.kind': (seen, still) => kindOf(seen, still),
-  'databases.replicas.leads': (seen, still) => {
-    const [{ node }, database] = [replicaAt(seen), databaseAt(seen)];
-    if (seen.value === true) return leads(node, database, still);
-    return hasVotes(database) ? `${node} does not lead ${databaseName(database)}` : kindOf(seen, '');
+  'databases.quorum.voters': (observed) => `${subjectOf(observed)} has ${counted(observed.value, 'voter')}`,
+  'databases.quorum.needed': (observed) => `${subjectOf(observed)} needs ${counted(observed.value, 'vote')}`,
+  'databases.quorum.answering': (observed) => describeResponding(databaseAt(observed)),
+  'databases.quorum.canLose': (observed) =>
+    `${subjectOf(observed)} ${observed.value === 0 ? 'cannot lose a node' : `can lose ${counted(observed.value, 'node')}`}`,
+  'databases.quorum.term': describeTerm,
+  'databases.replicas.term': describeTerm,
+  'databases.replicas.kind': (observed, still) => describeReplicaKind(observed, still),
+  'databases.replicas.leads': (observed, still) => {
+    const [{ node }, database] = [getReplica(observed), databaseAt(observed)];
+    if (observed.value === true) return describeLeader(node, database, still);
+    return hasVotes(database) ? `${node} does not lead ${databaseName(database)}` : describeReplicaKind(observed, '');
   },
-  'databases.replicas.leader': (seen, still) => {
-    if (replicaAt(seen).leads === true) return kindOf(seen, '');
-    const verb = hasVotes(databaseAt(seen)) ? 'follows' : 'replicates from';
-    return `${subjectOf(seen)} ${seen.value === null ? `${verb} no node` : `${still}${verb} ${String(seen.value)}`}`;
+  'databases.replicas.leader': (observed, still) => {
+    if (getReplica(observed).leads === true) return describeReplicaKind(observed, '');
+    const verb = hasVotes(databaseAt(observed)) ? 'follows' : 'replicates from';
+    return `${subjectOf(observed)} ${observed.value === null ? `${verb} no node` : `${still}${verb} ${String(observed.value)}`}`;
   },
-  'databases.replicas.sync.node': ofStandby((seen, still) =>
-    seen.value === null ? 'replicates from no node of this lab' : `${still}replicates from ${String(seen.value)}`,
+  'databases.replicas.sync.node': standbyDescriber((observed, still) =>
+    observed.value === null
+      ? 'replicates from no node of this lab'
+      : `${still}replicates from ${String(observed.value)}`,
   ),
-  'databases.replicas.sync.connected': ofStandby((seen, still) => {
-    const { node, from = '' } = replicaAt(seen).sync ?? {};
-    if (seen.value === null) return 'has not shown its connection yet';
-    return `is ${seen.value === true ? still : 'not '}connected to ${node ?? from}`;
+  'databases.replicas.sync.connected': standbyDescriber((observed, still) => {
+    const { node, from = '' } = getReplica(observed).sync ?? {};
+    if (observed.value === null) return 'has not shown its connection yet';
+    return `is ${observed.value === true ? still : 'not '}connected to ${node ?? from}`;
   }),
-  'databases.replicas.sync.behind': ofStandby(behind('row')),
-  'databases.replicas.sync.lag.bytes': ofStandby(behind('byte')),
+  'databases.replicas.sync.behind': standbyDescriber(lagDescriber('row')),
+  'databases.replicas.sync.lag.bytes': standbyDescriber(lagDescriber('byte')),
 };
 
-function term(seen: Value): string {
-  const { words } = databaseAt(seen).traits;
-  if (seen.value === null) return `${subjectOf(seen)} has no ${words.term}`;
-  return `${subjectOf(seen)} is ${words.inTerm} ${String(seen.value)}`;
+function describeTerm(observed: Value): string {
+  const { words } = databaseAt(observed).traits;
+  if (observed.value === null) return `${subjectOf(observed)} has no ${words.term}`;
+  return `${subjectOf(observed)} is ${words.inTerm} ${String(observed.value)}`;
 }
 
-/** @param words what follows the name of the server. A server that copies nothing is described by its role instead */
-function ofStandby(words: FieldWords): FieldWords {
-  return (seen, still) =>
-    replicaAt(seen).sync === undefined ? kindOf(seen, '') : `${subjectOf(seen)} ${words(seen, still)}`;
+/**
+ * Builds the describer of a standby's field. A server that is not a standby is described by its role instead.
+ * @param describePredicate returns what follows the name of the server
+ */
+function standbyDescriber(describePredicate: FieldWords): FieldWords {
+  return (observed, still) =>
+    getReplica(observed).sync === undefined
+      ? describeReplicaKind(observed, '')
+      : `${subjectOf(observed)} ${describePredicate(observed, still)}`;
 }
 
-function behind(unit: string): FieldWords {
+function lagDescriber(unit: string): FieldWords {
   return ({ value }) =>
     value === null ? 'has no known lag' : value === 0 ? 'is not behind' : `is ${counted(value, unit)} behind`;
 }
 
-function leads(node: string, database: Database, still: string): string {
+function describeLeader(node: string, database: Database, still: string): string {
   const name = databaseName(database);
   if (hasVotes(database)) return `${node} ${still}leads ${name}`;
   const { leader, leaders } = database.traits.words;
@@ -77,20 +86,20 @@ function leads(node: string, database: Database, still: string): string {
   return `${node} ${still}has the ${roleWords(database).first} of ${name}`;
 }
 
-function responding(database: Database): string {
+function describeResponding(database: Database): string {
   const { votes, voters, members, answering } = database.quorum;
-  const all = votes ? counted(voters, 'voter') : counted(members.length, 'server');
-  return `${answering} of ${all} of ${databaseName(database)} ${plural(answering, 'responds', 'respond')}`;
+  const total = votes ? counted(voters, 'voter') : counted(members.length, 'server');
+  return `${answering} of ${total} of ${databaseName(database)} ${plural(answering, 'responds', 'respond')}`;
 }
 
-function stateOf(database: Database, still: string): string {
+function describeQuorumState(database: Database, still: string): string {
   const { state, votes, leader, leaders, answering, voters, needed } = database.quorum;
   const name = databaseName(database);
   const { first, firsts } = roleWords(database);
   const count = `${answering} of ${counted(voters, 'voter')} ${plural(answering, 'responds', 'respond')}`;
   switch (state) {
     case 'quorum':
-      return votes ? `${name} ${still}has quorum: ${count}` : leads(leader ?? '', database, still);
+      return votes ? `${name} ${still}has quorum: ${count}` : describeLeader(leader ?? '', database, still);
     case 'lost':
       return `${name} ${still}has no quorum: ${count}, ${needed} ${plural(needed, 'is', 'are')} needed`;
     case 'no-leader':
@@ -102,13 +111,13 @@ function stateOf(database: Database, still: string): string {
   }
 }
 
-function kindOf(seen: Value, still: string): string {
-  const [{ node, kind }, database] = [replicaAt(seen), databaseAt(seen)];
-  const server = subjectOf(seen);
+function describeReplicaKind(observed: Value, still: string): string {
+  const [{ node, kind }, database] = [getReplica(observed), databaseAt(observed)];
+  const server = subjectOf(observed);
   switch (kind) {
     case 'leader':
     case 'active':
-      return leads(node, database, still);
+      return describeLeader(node, database, still);
     case 'standby':
       return `${server} is ${still}a ${roleWords(database).other}`;
     case 'voter':

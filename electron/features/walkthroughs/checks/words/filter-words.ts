@@ -3,8 +3,8 @@ import type { Segment } from '../conditions.ts';
 
 const responds = ['responds', 'does not respond'] as const;
 
-/** What the two values of a yes-or-no field mean. */
-const meanings: Readonly<Record<string, readonly [yes: string, no: string]>> = {
+/** The phrases for the two values of each boolean field, by field path. */
+const booleanPhrases: Readonly<Record<string, readonly [yes: string, no: string]>> = {
   'verdict.healthy': ['is healthy', 'is not healthy'],
   'nodes.cut': ['is disconnected from its networks', 'is connected to its networks'],
   'nodes.answers.answers': responds,
@@ -19,20 +19,25 @@ const meanings: Readonly<Record<string, readonly [yes: string, no: string]>> = {
 };
 
 /**
- * E.g. `still votes`, `are down`. Null if this field has no such words, or its value is not known.
- * @param count of the subjects
+ * Returns the predicate that describes a boolean field, e.g. `still votes` or `are down`. Returns null if the field has
+ * no phrases, or its value is not a boolean.
+ * @param count the number of subjects, for singular or plural
  */
 export function flagWords(field: string, value: unknown, count: number, still = ''): string | null {
-  const one = typeof value === 'boolean' ? meanings[field]?.[value ? 0 : 1] : undefined;
-  if (one === undefined) return null;
-  const many = one.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
-  return plural(count, one, many).replace(/^(?:is |are )?/, (be) => `${be}${still}`);
+  const singular = typeof value === 'boolean' ? booleanPhrases[field]?.[value ? 0 : 1] : undefined;
+  if (singular === undefined) return null;
+  const pluralForm = singular.replace(/^\w+/, (verb) => ({ is: 'are', does: 'do' })[verb] ?? verb.slice(0, -1));
+  return plural(count, singular, pluralForm).replace(/^(?:is |are )?/, (be) => `${be}${still}`);
 }
 
-/** Kinds of replicas that are nouns. */
-const copies = ['leader', 'voter', 'candidate', 'standby', 'spare'];
+/** The kinds of replicas that read as nouns. */
+const nounKinds = ['leader', 'voter', 'candidate', 'standby', 'spare'];
 
-/** What the items of a list do that pass its filters, e.g. `are ONLINE and vote`. @param count of these items */
+/**
+ * Describes the filters of a walkthrough condition as a predicate, e.g. `are ONLINE and vote`.
+ * @param list the list's field path
+ * @param count the number of matching items
+ */
 export function filterWords(list: string, where: Segment['where'], count: number): string {
   return listed(
     where.map(({ key, value }) => {
@@ -40,7 +45,7 @@ export function filterWords(list: string, where: Segment['where'], count: number
       if (flag !== null) return flag;
       if (list === 'members' && key === 'role' && value === 'voter') return plural(count, 'votes', 'vote');
       if (key === 'state' || key === 'status') return `${plural(count, 'is', 'are')} ${value}`;
-      if (list === 'databases.replicas' && key === 'kind' && copies.includes(value))
+      if (list === 'databases.replicas' && key === 'kind' && nounKinds.includes(value))
         return plural(count, `is a ${value}`, `are ${value}s`);
       if (list === 'databases.replicas' && key === 'leader') return `${plural(count, 'follows', 'follow')} ${value}`;
       if (list === 'links' && (key === 'from' || key === 'to'))

@@ -2,18 +2,25 @@ import type { LabFacts } from '../../../../../shared/public/index.ts';
 import { hasVotes } from '../../../../../shared/model/database.ts';
 import { namesOf, type Item, type Reached } from '../find-in-view.ts';
 
+/** A database as the conditions of walkthrough checks see it. */
 export type Database = LabFacts['databases'][number];
 
-/** The database that a place belongs to. Only for fields below `databases`. */
+/** Returns the database that a location in the view belongs to. Only for fields below `databases`. */
 export const databaseAt = ({ owners }: Reached): Database => owners[0] as unknown as Database;
 
-/** `OVN NB`, `PostgreSQL`, or `the database` for one whose short name only makes sense on a card. */
+/**
+ * Returns the name of a database for use in a sentence: `OVN NB`, `PostgreSQL`, or `the database` if its short name
+ * only makes sense on a card.
+ */
 export function databaseName({ title, short }: Database): string {
   // oxlint-disable-next-line quorate/own-words -- only chooses an article, also for the titles in recipes of users
   return title.endsWith(' database') ? 'the database' : title.endsWith(' cluster') ? `the ${title}` : short;
 }
 
-/** What a product calls the copy that takes the writes, and the others. */
+/**
+ * Returns the product's terms for the replica that accepts writes (`first`, plural `firsts`) and for the others
+ * (`other`).
+ */
 export function roleWords(database: Database) {
   const { leader, leaders, follower } = database.traits.words;
   const other = hasVotes(database) ? 'stand-by' : follower;
@@ -22,11 +29,11 @@ export function roleWords(database: Database) {
   return { first, firsts: `${first}s`, other };
 }
 
-/** The name of an item as the user knows it. */
+/** Returns the name of a list item as the user knows it. */
 export const nameOf = (item: Item | undefined): string =>
   item === undefined ? 'the lab' : String(item['name'] ?? item['node'] ?? item['label'] ?? namesOf(item)[0] ?? '');
 
-/** One and several items of each list. */
+/** The singular and plural nouns for the items of each list, by field path. */
 export const nouns: Readonly<Record<string, readonly [one: string, many: string]>> = {
   nodes: ['node', 'nodes'],
   'nodes.services': ['service', 'services'],
@@ -50,36 +57,41 @@ export const nouns: Readonly<Record<string, readonly [one: string, many: string]
   'logical.gateways': ['gateway', 'gateways'],
 };
 
-/** One and several items of a list. One without nouns of its own is called by its key. */
+/** Returns the singular and plural nouns for the items of a list. A list without its own nouns is called by its key. */
 export function nounOf(list: string): readonly [one: string, many: string] {
   const key = list.split('.').at(-1) ?? '';
   return nouns[list] ?? [`entry in "${key}"`, `entries in "${key}"`];
 }
 
-/** The item that has a field, as the subject of a sentence, e.g. `the logical port vm1`. */
-export function subjectOf(place: Reached): string {
-  const { field, owners } = place;
+/**
+ * Describes the item that owns a field, as the subject of a sentence in a check's message, e.g. `the logical port vm1`.
+ */
+export function subjectOf(location: Reached): string {
+  const { field, owners } = location;
   const [first, second] = owners;
-  const [part, list] = field.split('.');
+  const [rootField, list] = field.split('.');
   if (first === undefined) return 'the lab';
-  if (part === 'databases') {
-    const name = databaseName(databaseAt(place));
+  if (rootField === 'databases') {
+    const name = databaseName(databaseAt(location));
     if (second === undefined || list !== 'replicas') return name;
     return name.startsWith('the ') ? `the server on ${nameOf(second)}` : `${name} on ${nameOf(second)}`;
   }
-  if (part === 'tunnels' || part === 'links')
-    return `the ${part.slice(0, -1)} from ${String(first['from'])} to ${String(first['to'])}`;
-  if (part === 'logical') return `the ${nounOf(`logical.${list}`)[0]} ${nameOf(first)}`;
-  if (part === 'networks') return `the network ${String(first['role'])}`;
-  if (part === 'connections') return `the connection to ${String(first['title'])}`;
-  if (part === 'entities') return `the ${String(first['kind'])} ${nameOf(first)}`;
-  return part === 'warnings' ? `the warning ${String(first['code'])}` : nameOf(first);
+  if (rootField === 'tunnels' || rootField === 'links')
+    return `the ${rootField.slice(0, -1)} from ${String(first['from'])} to ${String(first['to'])}`;
+  if (rootField === 'logical') return `the ${nounOf(`logical.${list}`)[0]} ${nameOf(first)}`;
+  if (rootField === 'networks') return `the network ${String(first['role'])}`;
+  if (rootField === 'connections') return `the connection to ${String(first['title'])}`;
+  if (rootField === 'entities') return `the ${String(first['kind'])} ${nameOf(first)}`;
+  return rootField === 'warnings' ? `the warning ${String(first['code'])}` : nameOf(first);
 }
 
-/** Ends a sentence. Names such as `node-1` keep their small letter. */
+/**
+ * Turns a phrase into a sentence with a full stop. It only capitalises common first words, so that names such as
+ * `node-1` stay in lower case.
+ */
 export const sentence = (words: string): string =>
   `${words.replace(/^(?:the|there|no|none)(?= )/, (word) => `${word.charAt(0).toUpperCase()}${word.slice(1)}`)}.`;
 
-/** E.g. `1 port`, `no ports`. */
+/** Formats a count with its noun, e.g. `1 port` or `no ports`. */
 export const counted = (number: unknown, one: string, many = `${one}s`): string =>
   `${number === 0 ? 'no' : String(number)} ${number === 1 ? one : many}`;

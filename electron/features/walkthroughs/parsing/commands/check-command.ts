@@ -5,7 +5,10 @@ import type { Reading } from '../reading.ts';
 import { scanShell } from './shell-text.ts';
 import { variablesIn } from '../../variables.ts';
 
-/** Reports what a command on a node would do otherwise than it seems to. */
+/**
+ * Lints a shell command of a walkthrough, and reports whatever would make it behave differently than it appears to: a
+ * removed node, an unclosed quote, a misplaced prompt, or an unset variable.
+ */
 export function checkCommand(
   { node, text }: { readonly node: string; readonly text: string },
   reading: Reading,
@@ -23,20 +26,29 @@ export function checkCommand(
   checkVariables(text, expanded, reading, add, warn);
 }
 
-/** Variables that a shell sets itself. */
-const ofShell = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SECONDS|REPLY|IFS|E?UID|PPID|BASH\w*)$/;
+/** Matches the variables that a shell sets itself. */
+const shellVariables = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SECONDS|REPLY|IFS|E?UID|PPID|BASH\w*)$/;
 
-/** Finds variables that would be empty. Unknown ones in capitals can belong to the node, e.g. `$PGDATA`. */
+/**
+ * Reports variables that would be empty. Unknown ones in capitals are accepted, because they can come from the node's
+ * environment, e.g. `$PGDATA`.
+ */
 function checkVariables(text: string, expanded: ReadonlySet<string>, reading: Reading, add: Add, warn: Add): void {
   const { saved, assigned, nodes } = reading;
-  const own = assignedIn(text);
+  const assignedHere = listAssignedVariables(text);
   for (const name of variablesIn(text)) {
-    if (saved.has(name) || own.has(name) || nodes.includes(`$${name}`) || name === 'lab' || ofShell.test(name))
+    if (
+      saved.has(name) ||
+      assignedHere.has(name) ||
+      nodes.includes(`$${name}`) ||
+      name === 'lab' ||
+      shellVariables.test(name)
+    )
       continue;
-    // Any two short names are similar.
-    const near = name.length > 2 && !assigned.has(name) ? didYouMean(name, [...saved]) : null;
+    // Do not suggest a typo for short names, because any two of them are similar.
+    const suggestion = name.length > 2 && !assigned.has(name) ? didYouMean(name, [...saved]) : null;
     const message = `No earlier command saves $${name}.`;
-    if (near !== null) add(message, `Did you mean $${near}?`);
+    if (suggestion !== null) add(message, `Did you mean $${suggestion}?`);
     else if (assigned.has(name) && expanded.has(name))
       warn(
         `$${name} is set by another command, which can run in another shell.`,
@@ -45,12 +57,15 @@ function checkVariables(text: string, expanded: ReadonlySet<string>, reading: Re
     else if (expanded.has(name) && (/[a-z]/.test(name) || name === 'PASSWORD'))
       warn(message, `Write a value, or add \`save=${name}\` to the command that prints it.`);
   }
-  for (const name of own) assigned.add(name);
+  for (const name of assignedHere) assigned.add(name);
 }
 
-/** Rather too many names than too few: all words after `read`, for example. */
-function assignedIn(text: string): ReadonlySet<string> {
-  const set = text.match(/\b\w+(?=\+?=)/g) ?? [];
-  const listed = text.match(/\b(?:for|select|getopts|read|readarray|mapfile|local|declare|printf -v)\b[^\n;]*/g) ?? [];
-  return new Set([...set, ...listed.flatMap((words) => words.match(/(?<![$\w{])\w+/g) ?? [])]);
+/**
+ * Returns the variables that a command assigns. It errs on the side of too many, e.g. by taking all words after `read`.
+ */
+function listAssignedVariables(text: string): ReadonlySet<string> {
+  const assignmentTargets = text.match(/\b\w+(?=\+?=)/g) ?? [];
+  const builtinCalls =
+    text.match(/\b(?:for|select|getopts|read|readarray|mapfile|local|declare|printf -v)\b[^\n;]*/g) ?? [];
+  return new Set([...assignmentTargets, ...builtinCalls.flatMap((words) => words.match(/(?<![$\w{])\w+/g) ?? [])]);
 }

@@ -11,41 +11,44 @@ import { scanShell } from './shell-text.ts';
 import { isSql, sqlClientOf, sqlPassages } from './sql.ts';
 import { whyNotTypable } from './typable.ts';
 
-/** A text that is meant to run. */
+/** The text of a code block that is meant to run, with its node, options and position. */
 export interface Asked extends FenceWords {
   readonly on: string;
   readonly text: string;
   readonly at: TextPosition;
   /** The line of the file in which the text begins. */
   readonly firstLine: number;
-  /** Only the default node makes it a command. If it cannot run, it is shown, and the file can still be used. */
+  /**
+   * Whether the block only counts as a command because of the default node. If it cannot run, it is then only shown,
+   * and the file stays valid.
+   */
   readonly isGuess: boolean;
 }
 
 /**
- * Converts a text into the commands that are typed, and samples of what they printed. Options such as `save` belong to
- * the last command.
+ * Converts a code block of a walkthrough to command blocks, and to samples of the output between them. The options
+ * `save` and `fails` apply to the last command.
  */
-export function readCommands(asked: Asked, reading: Reading): readonly Block[] {
-  const { on, text, at, firstLine, language, isGuess } = asked;
+export function readCommands(source: Asked, reading: Reading): readonly Block[] {
+  const { on, text, at, firstLine, language, isGuess } = source;
   const { problems } = reading;
   const add: Add = (...why) => problems.add(at, ...why);
-  const placeOf = (line: number) => ({ line: firstLine + line, column: 1 });
-  const isOwn = on === 'quorate';
-  if (!isOwn) refuseUnknownNode(on, reading, add);
-  if (isOwn && asked.save !== null) add('Only the output of a command on a node can be saved.');
-  const isQuery = !isOwn && isSql(text, language, reading);
+  const getLinePosition = (line: number) => ({ line: firstLine + line, column: 1 });
+  const isQuorateCommand = on === 'quorate';
+  if (!isQuorateCommand) refuseUnknownNode(on, reading, add);
+  if (isQuorateCommand && source.save !== null) add('Only the output of a command on a node can be saved.');
+  const isQuery = !isQuorateCommand && isSql(text, language, reading);
   const parts = isQuery
-    ? sqlPassages(text, asked.save !== null, reading)
-    : readPassages(text, isSession(language), reading, (line, why) => problems.warn(placeOf(line), ...why));
-  const passages = isOwn ? parts.flatMap(oneByOne) : parts;
+    ? sqlPassages(text, source.save !== null, reading)
+    : readPassages(text, isSession(language), reading, (line, why) => problems.warn(getLinePosition(line), ...why));
+  const passages = isQuorateCommand ? parts.flatMap(splitIntoSingleCommands) : parts;
   const commands = passages.filter(({ is }) => is === 'command');
-  const whole = whyNotRun(asked, commands, isQuery, reading);
+  const blockError = validateBlock(source, commands, isQuery, reading);
   const faults = [
-    ...(whole === null ? [] : [{ place: at, why: whole }]),
+    ...(blockError === null ? [] : [{ place: at, why: blockError }]),
     ...commands
-      .flatMap((one) => faultsOf(one, asked, reading).map(({ line, why }) => ({ line: one.line + line, why })))
-      .map(({ line, why }) => ({ place: isQuery ? at : placeOf(line), why })),
+      .flatMap((one) => validatePassage(one, source, reading).map(({ line, why }) => ({ line: one.line + line, why })))
+      .map(({ line, why }) => ({ place: isQuery ? at : getLinePosition(line), why })),
   ];
   for (const { place, why } of faults)
     if (isGuess) problems.warn(place, `${why[0]} The block is only shown.`, why[1]);
@@ -56,28 +59,32 @@ export function readCommands(asked: Asked, reading: Reading): readonly Block[] {
     const isLast = passage === commands.at(-1);
     const line = passage === commands[0] ? at.line : firstLine + passage.line;
     const node = isGuess && reading.nodes.includes(passage.host ?? '') ? (passage.host ?? on) : on;
-    const options = { save: isLast ? asked.save : null, fails: isLast && asked.fails, volatile: asked.volatile };
-    return commandOf({ ...options, node: isOwn ? null : node, text: passage.text, line }, faults.length === 0, reading);
+    const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
+    return buildCommandBlock(
+      { ...options, node: isQuorateCommand ? null : node, text: passage.text, line },
+      faults.length === 0,
+      reading,
+    );
   });
 }
 
-function commandOf(
+function buildCommandBlock(
   command: Omit<CommandBlock, 'type' | 'id' | 'action'>,
-  isReadable: boolean,
+  isValid: boolean,
   reading: Reading,
 ): CommandBlock {
   const at = { line: command.line, column: 1 };
   const add: Add = (...why) => reading.problems.add(at, ...why);
   const { text, node } = command;
   if (node !== null) checkCommand({ node, text }, reading, add, (...why) => reading.problems.warn(at, ...why));
-  const action = node === null && isReadable ? readOwn(command, reading, add) : null;
-  // It cannot use its own output, so the name is only known from here on.
+  const action = node === null && isValid ? readOwn(command, reading, add) : null;
+  // Register the saved name only after the validation, because a command cannot use its own output.
   if (command.save !== null) reading.saved.add(command.save);
   return { ...command, type: 'command', id: reading.nextId('command'), action };
 }
 
-/** No shell runs Quorate's own commands, so each is a block. */
-function oneByOne(passage: Passage): readonly Passage[] {
+/** Splits a passage of Quorate's own commands into one passage per command, because no shell runs them. */
+function splitIntoSingleCommands(passage: Passage): readonly Passage[] {
   if (passage.is === 'output') return [passage];
   return [...passage.text.matchAll(/(?:\\\n|.)+/g)]
     .filter(([text]) => scanShell(text).bare.trim() !== '')
@@ -88,7 +95,11 @@ function oneByOne(passage: Passage): readonly Passage[] {
     }));
 }
 
-function whyNotRun(
+/**
+ * Returns why the block as a whole cannot run, or null: it is empty, only has comments, or is SQL or data that a shell
+ * would get.
+ */
+function validateBlock(
   { text, language }: Asked,
   commands: readonly Passage[],
   isQuery: boolean,
@@ -112,7 +123,8 @@ function whyNotRun(
   return null;
 }
 
-function faultsOf(
+/** Returns the errors of one command, with lines relative to its passage. */
+function validatePassage(
   { text, host }: Passage,
   { on, isGuess }: Asked,
   { nodes }: Reading,

@@ -11,41 +11,45 @@ type Action<V> = Extract<LabAction, { readonly verb: V }>;
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
 
-/** The words after `quorate link $lab`. @throws LabError | TypeError about an option */
+/**
+ * Parses the arguments after `quorate link $lab` in a walkthrough. Returns the action, or an error message.
+ * @throws LabError | TypeError for an invalid option
+ */
 export function linkOf(args: string[]): Action<'link'> | string {
   const amounts = { delay: text, jitter: text, loss: text, rate: text, port: text, for: text };
   const { values, positionals } = parse(args, { ...amounts, cut: flag, 'one-way': flag, network: text });
-  const [from, to, ...more] = positionals;
+  const [from, to, ...extraArgs] = positionals;
   if (from === undefined || to === undefined) return '`quorate link` needs two nodes.';
-  if (more.length > 0) return tooMany(more);
+  if (extraArgs.length > 0) return tooMany(extraArgs);
   const options = values as LinkOptions;
   const fault = { ...readFault(options), network: options.network };
-  const ends = [{ from, to }, ...(values['one-way'] === true ? [] : [{ from: to, to: from }])];
-  return { verb: 'link', links: ends.map((one) => ({ ...one, ...fault })), ...readSeconds(options) };
+  const directions = [{ from, to }, ...(values['one-way'] === true ? [] : [{ from: to, to: from }])];
+  return { verb: 'link', links: directions.map((one) => ({ ...one, ...fault })), ...readSeconds(options) };
 }
 
-/** The words after `quorate partition $lab`. @throws LabError | TypeError about an option */
+/** Parses the arguments after `quorate partition $lab`. @throws LabError | TypeError for an invalid option */
 export function partitionOf(args: string[]): Action<'partition'> {
-  // `parseArgs` has no options whose value can be left out.
-  const words = args.flatMap((word, at) =>
+  // Insert the default value `leader`, because `parseArgs` does not support options with an optional value.
+  const completedArgs = args.flatMap((word, at) =>
     /^--(?:isolate|bridge|one-way)$/.test(word) && (args[at + 1] ?? '-').startsWith('-') ? [word, 'leader'] : [word],
   );
   const shapes = { isolate: text, bridge: text, 'one-way': text, ring: flag };
-  const { values, positionals } = parse(words, { ...shapes, network: text, for: text });
+  const { values, positionals } = parse(completedArgs, { ...shapes, network: text, for: text });
   const options = { ...values, oneWay: values['one-way'] } as PartitionOptions;
   const network = options.network === undefined ? {} : { network: options.network };
   return { verb: 'partition', partition: readPartition(positionals, options), ...network, ...readSeconds(options) };
 }
 
 /**
- * The words after `quorate experiment $lab`. A walkthrough is one file, so it cannot name another.
+ * Parses the arguments after `quorate experiment $lab`. Only a shipped experiment or a seed is allowed, because a
+ * walkthrough is a single file and cannot refer to another.
  * @throws LabError | TypeError
  */
 export function experimentOf(args: string[]): Action<'experiment'> | string {
   const { values, positionals } = parse(args, { seed: text, yes: { ...flag, short: 'y' } });
   const { seed } = values;
-  const [name, ...more] = positionals;
-  if (more.length > 0) return tooMany(more);
+  const [name, ...extraArgs] = positionals;
+  if (extraArgs.length > 0) return tooMany(extraArgs);
   if (typeof seed === 'string' && name === undefined)
     return {
       verb: 'experiment',
@@ -56,7 +60,7 @@ export function experimentOf(args: string[]): Action<'experiment'> | string {
   return { verb: 'experiment', source: { shipped: name } };
 }
 
-/** The nodes and roles that an action on links names. */
+/** Returns the nodes and roles that a link or partition action names. */
 export function nodesOfLinks(action: Action<'link' | 'partition'>): readonly string[] {
   if (action.verb === 'link') return [...new Set(action.links.flatMap(({ from, to }) => [from, to]))];
   return wordsOf(action.partition);

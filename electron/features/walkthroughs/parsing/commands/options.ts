@@ -1,13 +1,16 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 
-/** The options and other words of one of Quorate's own commands. @throws TypeError that names the option */
+/**
+ * Parses the options and positional arguments of a Quorate command in a walkthrough. Only `--set` may be repeated.
+ * @throws TypeError that names the invalid option
+ */
 export function parse(args: string[], options: NonNullable<ParseArgsConfig['options']>) {
   const parsed = parseArgs({ args, options, allowPositionals: true, strict: true, tokens: true });
   const names = parsed.tokens.flatMap((token) => (token.kind === 'option' && token.name !== 'set' ? token.name : []));
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined) throw new TypeError(`\`--${twice}\` appears twice`);
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index);
+  if (duplicate !== undefined) throw new TypeError(`\`--${duplicate}\` appears twice`);
   return parsed;
 }
 
-/** The mistake of words that are left over. */
-export const tooMany = (words: readonly string[]) => `This command has no place for "${words.join(' ')}".`;
+/** Returns the error message for surplus arguments. */
+export const tooMany = (args: readonly string[]) => `This command has no place for "${args.join(' ')}".`;

@@ -12,8 +12,9 @@ import { variablesIn } from '../../variables.ts';
 import { neededRecipe } from '../../needed-recipe.ts';
 
 /**
- * Converts one of Quorate's own commands, and checks it against the lab as it is at that point. Null if it has a
- * mistake.
+ * Parses a `quorate` command of a walkthrough into an action, and validates it against the lab as it is at that point.
+ * Added and removed nodes are recorded in `reading` for the later commands. Returns null if the command cannot be
+ * parsed.
  */
 export function readOwn(
   { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
@@ -38,29 +39,32 @@ export function readOwn(
     removed.delete(action.node);
   } else if (action.verb === 'do') {
     if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
-  } else for (const word of wordsIn(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);
+  } else for (const word of listTargets(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
 }
 
-function wordsIn(action: LabAction): readonly string[] {
+/** Returns the nodes and roles that an action names. */
+function listTargets(action: LabAction): readonly string[] {
   if (action.verb === 'capture') return action.request.nodes;
   if (action.verb === 'link' || action.verb === 'partition') return nodesOfLinks(action);
   if (action.verb === 'drill') return [action.asked.target];
   return 'node' in action && action.node !== null ? [action.node] : [];
 }
 
-/** What comes after this command is about the new lab. */
+/**
+ * Validates a `quorate deploy`, and switches the context to the new lab, which the rest of the walkthrough is about.
+ */
 function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
   try {
     const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
-    const named = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
-    const info = neededRecipe(reading.recipes, named);
+    const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
+    const info = neededRecipe(reading.recipes, recipeReference);
     if (info !== undefined) reading.replaceLab(info, nodes);
-    const asked = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
+    const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
     return {
       verb: 'deploy',
-      needs: { ...named, nodes, settings: Object.fromEntries(asked) as LabRequest['settings'] },
+      needs: { ...recipeReference, nodes, settings: Object.fromEntries(givenSettings) as LabRequest['settings'] },
     };
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
@@ -76,8 +80,8 @@ function refuseUnknownAction(
   add: Add,
 ): void {
   try {
-    const known = node !== null && isRole(node, { recipe }) ? [...nodes, node] : nodes;
-    readRequestedAction(recipe, known, { action: id, settings, ...(node === null ? {} : { node }) });
+    const validTargets = node !== null && isRole(node, { recipe }) ? [...nodes, node] : nodes;
+    readRequestedAction(recipe, validTargets, { action: id, settings, ...(node === null ? {} : { node }) });
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
     add(error.message, error.fix);

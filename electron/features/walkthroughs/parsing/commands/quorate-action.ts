@@ -27,37 +27,43 @@ const verbs = [
   'deploy',
 ] as const;
 
-/** An action as it is written. What a deploy asks for is checked later, because that needs the recipes. */
+/**
+ * A lab action as a walkthrough writes it. The input of a `deploy` is validated later, because that needs the recipes.
+ */
 export type AskedAction =
   | Exclude<LabAction, { readonly verb: 'deploy' }>
   | { readonly verb: 'deploy'; readonly input: RequestInput };
 
-/** Where a command names its lab. Walkthroughs do not know the name, and may not change other labs. */
-const labWord = '$lab';
+/**
+ * The placeholder with which a command names its lab. Walkthroughs do not know the lab's name, and may not change other
+ * labs.
+ */
+const labPlaceholder = '$lab';
 
 /**
- * Parses one of Quorate's own commands, e.g. `quorate kill $lab node-3`. Only `capture` and those that change the state
- * of the lab are available. Returns what is wrong with it as text.
+ * Parses a Quorate command line in a walkthrough, e.g. `quorate kill $lab node-3`. Only `capture` and the commands that
+ * change the lab's state are available. Returns the action, or an error message.
  */
 export function readAction(line: string): AskedAction | string {
-  const typed = shellWords(line.replaceAll('${lab}', labWord));
-  if (typeof typed === 'string') return typed;
-  const [program, verb = '', ...rest] = typed;
+  const argv = shellWords(line.replaceAll('${lab}', labPlaceholder));
+  if (typeof argv === 'string') return argv;
+  const [program, verb = '', ...rest] = argv;
   if (program !== 'quorate') return 'Commands for `quorate` begin with `quorate`.';
   if (!verbs.some((known) => known === verb)) {
-    const near = verb === '' ? null : didYouMean(verb, verbs);
-    return near === null
+    const suggestion = verb === '' ? null : didYouMean(verb, verbs);
+    return suggestion === null
       ? `"${verb}" is not available in walkthroughs. Available: ${verbs.join(', ')}.`
-      : `There is no command "${verb}". Did you mean "${near}"?`;
+      : `There is no command "${verb}". Did you mean "${suggestion}"?`;
   }
-  if (verb === 'deploy') return checked(() => deployOf(rest));
+  if (verb === 'deploy') return catchErrors(() => parseDeploy(rest));
   const [sub, words] = verb === 'member' ? [rest[0] ?? '', rest.slice(1)] : ['', rest];
-  if (words[0] !== labWord)
-    return `The lab must be written as \`${labWord}\`, e.g. \`quorate kill ${labWord} node-1\`.`;
-  return checked(() => actionOf(verb, sub, words.slice(1)));
+  if (words[0] !== labPlaceholder)
+    return `The lab must be written as \`${labPlaceholder}\`, e.g. \`quorate kill ${labPlaceholder} node-1\`.`;
+  return catchErrors(() => parseArguments(verb, sub, words.slice(1)));
 }
 
-function checked(read: () => AskedAction | string): AskedAction | string {
+/** Runs a parser, and turns the errors that it throws into messages. */
+function catchErrors(read: () => AskedAction | string): AskedAction | string {
   try {
     return read();
   } catch (error) {
@@ -68,24 +74,24 @@ function checked(read: () => AskedAction | string): AskedAction | string {
   }
 }
 
-function actionOf(verb: string, sub: string, args: string[]): AskedAction | string {
+function parseArguments(verb: string, sub: string, args: string[]): AskedAction | string {
   const action = nodeActions.find((known) => known === (verb === 'restore' ? 'reconnect' : verb));
   if (action !== undefined) {
     const { values, positionals } = parse(args, action === 'kill' ? { power: { type: 'boolean' } } : {});
-    const [node = null, ...more] = positionals;
-    if (more.length > 0) return tooMany(more);
+    const [node = null, ...extraArgs] = positionals;
+    if (extraArgs.length > 0) return tooMany(extraArgs);
     return 'power' in values
       ? { verb: 'disk', node, fault: { is: 'power' }, force: false }
       : { verb: 'node', action, node };
   }
-  if (verb === 'member') return memberOf(sub, args);
-  if (verb === 'disk') return diskOf(args);
-  if (verb === 'capture') return captureOf(args);
+  if (verb === 'member') return parseMember(sub, args);
+  if (verb === 'disk') return parseDisk(args);
+  if (verb === 'capture') return parseCapture(args);
   if (verb === 'link') return linkOf(args);
   if (verb === 'partition') return partitionOf(args);
   if (verb === 'heal') return args.length > 0 ? tooMany(args) : { verb };
   if (verb === 'experiment') return experimentOf(args);
-  if (verb === 'do') return recipeActionOf(args);
+  if (verb === 'do') return parseRecipeAction(args);
   const { values, positionals } = parse(args, {
     fault: { type: 'string' },
     target: { type: 'string' },
@@ -96,20 +102,24 @@ function actionOf(verb: string, sub: string, args: string[]): AskedAction | stri
     const options = positionals.map((word) => `--${faults.some((one) => one === word) ? 'fault' : 'target'} ${word}`);
     return `${tooMany(positionals)} Did you mean \`${options.join(' ')}\`?`;
   }
-  const { limit, ...asked } = values;
+  const { limit, ...drillOptions } = values;
   const read = v.safeParse(v.object(drillInput), {
     fault: 'kill',
-    ...asked,
+    ...drillOptions,
     ...(limit === undefined ? {} : { limit: optionAmount('limit', String(limit), drillLimit) }),
   });
   if (read.success) return { verb: 'drill', asked: read.output };
   const option = v.getDotPath(read.issues[0]) ?? '';
-  if (option === 'fault') return `There is no fault "${String(asked['fault'])}". Available: ${faults.join(', ')}.`;
+  if (option === 'fault')
+    return `There is no fault "${String(drillOptions['fault'])}". Available: ${faults.join(', ')}.`;
   return `\`--${option}\` is too long.`;
 }
 
-/** The lab keeps its name. Otherwise the walkthrough would continue in the old one. */
-function deployOf(args: string[]): AskedAction | string {
+/**
+ * Parses `quorate deploy`. It must replace the lab under the same name, or the walkthrough would continue in the old
+ * one.
+ */
+function parseDeploy(args: string[]): AskedAction | string {
   const { values, positionals } = parse(args, {
     name: { type: 'string' },
     nodes: { type: 'string' },
@@ -117,25 +127,25 @@ function deployOf(args: string[]): AskedAction | string {
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },
   });
-  const [recipe, ...more] = positionals;
-  if (recipe === undefined || more.length > 0 || values['name'] !== labWord || values['replace'] !== true)
-    return `Write it like this: \`quorate deploy RECIPE --name ${labWord} --replace\`.`;
+  const [recipe, ...extraArgs] = positionals;
+  if (recipe === undefined || extraArgs.length > 0 || values['name'] !== labPlaceholder || values['replace'] !== true)
+    return `Write it like this: \`quorate deploy RECIPE --name ${labPlaceholder} --replace\`.`;
   const { nodes } = values;
-  const settings = settingsIn(values['set']);
+  const settings = parseSettings(values['set']);
   return { verb: 'deploy', input: { recipe, settings, ...(typeof nodes === 'string' ? { nodes } : {}) } };
 }
 
-function diskOf(args: string[]): AskedAction | string {
+function parseDisk(args: string[]): AskedAction | string {
   const flag = { type: 'boolean' } as const;
   const options = { slow: { type: 'string' }, full: flag, errors: flag, wipe: flag, force: flag } as const;
   const { values, positionals } = parse(args, { ...options, yes: { ...flag, short: 'y' } });
-  const [node, ...more] = positionals;
+  const [node, ...extraArgs] = positionals;
   if (node === undefined) return '`quorate disk` needs a node.';
-  if (more.length > 0) return tooMany(more);
+  if (extraArgs.length > 0) return tooMany(extraArgs);
   return { verb: 'disk', node, fault: diskFaultOf(values as DiskFlags), force: values['force'] === true };
 }
 
-function captureOf(args: string[]): AskedAction | string {
+function parseCapture(args: string[]): AskedAction | string {
   const { values, positionals } = parse(args, { link: { type: 'boolean' }, network: { type: 'string' } });
   const [nodes, ...filter] = positionals;
   if (nodes === undefined) return '`quorate capture` needs a node, several with commas, or `all`.';
@@ -145,7 +155,7 @@ function captureOf(args: string[]): AskedAction | string {
   };
 }
 
-function memberOf(sub: string, args: string[]): AskedAction | string {
+function parseMember(sub: string, args: string[]): AskedAction | string {
   if (sub === 'add') {
     const { positionals: names } = parse(args, { keep: { type: 'boolean' }, json: { type: 'boolean' } });
     return names.length > 0 ? `${tooMany(names)} The new node gets the first free name.` : { verb: 'add-member' };
@@ -153,24 +163,24 @@ function memberOf(sub: string, args: string[]): AskedAction | string {
   if (sub !== 'remove' && sub !== 'replace')
     return 'Use `quorate member add $lab`, or `remove` or `replace` with `$lab NODE`.';
   const { values, positionals } = parse(args, { force: { type: 'boolean' }, yes: { type: 'boolean', short: 'y' } });
-  const [node, ...more] = positionals;
+  const [node, ...extraArgs] = positionals;
   if (node === undefined) return `Which node is to be ${sub}d?`;
-  return more.length > 0 ? tooMany(more) : { verb: `${sub}-member`, node, force: values['force'] === true };
+  return extraArgs.length > 0 ? tooMany(extraArgs) : { verb: `${sub}-member`, node, force: values['force'] === true };
 }
 
-function recipeActionOf(args: string[]): AskedAction | string {
+function parseRecipeAction(args: string[]): AskedAction | string {
   const { values, positionals } = parse(args, {
     set: { type: 'string', multiple: true },
     yes: { type: 'boolean', short: 'y' },
   });
-  const [id, node = null, ...more] = positionals;
+  const [id, node = null, ...extraArgs] = positionals;
   if (id === undefined) return '`quorate do` needs the name of an action. `quorate do LAB` lists them.';
-  if (more.length > 0) return tooMany(more);
-  return { verb: 'do', id, node, settings: settingsIn(values['set']) };
+  if (extraArgs.length > 0) return tooMany(extraArgs);
+  return { verb: 'do', id, node, settings: parseSettings(values['set']) };
 }
 
-/** @param set the values of `--set`, each `key=value` */
-function settingsIn(set: unknown): Record<string, string> {
+/** Parses the values of `--set`, each `key=value`, into settings. */
+function parseSettings(set: unknown): Record<string, string> {
   const pairs = ((set ?? []) as string[]).map((text) => {
     const at = text.indexOf('=');
     if (at < 1) throw new TypeError(`"${text}" is not a setting, which is written as \`--set key=value\``);

@@ -1,85 +1,96 @@
-/** The syntax of a shell command, as far as it is needed to tell its words from text that it only passes on. */
+/** The result of scanning a shell command, which tells its syntax from the text that it only passes on. */
 export interface ShellText {
-  /** As long as the command, with `_` for what is quoted, escaped or in a here-document, and spaces for comments. */
+  /**
+   * The command with everything that is quoted, escaped or in a here-document replaced by `_`, and comments by spaces.
+   * It has the same length as the command.
+   */
   readonly bare: string;
-  /** The quote, or the last word of a here-document, that is missing at its end. */
+  /** The closing quote or here-document delimiter that is missing at the end, or null. */
   readonly open: string | null;
-  /** What a shell would still wait for, e.g. `its closing "`. Null if the command is complete. */
+  /** What a shell would still wait for, e.g. `its closing "`, or null if the command is complete. */
   readonly missing: string | null;
-  /** Names of the variables that the shell expands, outside of here-documents. */
+  /** The names of the variables that the shell expands, outside here-documents. */
   readonly expanded: ReadonlySet<string>;
 }
 
 const variable = /\$(?:\{([A-Za-z_]\w*)\}|([A-Za-z_]\w*))/y;
 const hereDocument = /<<-?[ \t]*(?:'([^'\n]+)'|"([^"\n]+)"|\\?([A-Za-z_][\w.-]*))/y;
 
-/** Follows the quoting of bash (Bash Reference Manual 5.2, sections 3.1.2 and 3.6.6). */
+/**
+ * Scans a shell command by bash's rules for quoting and here-documents (Bash Reference Manual 5.2, sections 3.1.2 and
+ * 3.6.6).
+ */
 export function scanShell(text: string): ShellText {
   let bare = '';
-  /** Quotes and `$(` that are open. */
+  /** The stack of open quotes and `$(`. */
   const open: string[] = [];
-  const documents: string[] = [];
+  const pendingDelimiters: string[] = [];
   const expanded = new Set<string>();
-  const hide = (end: number, by = '_') => (bare += text.slice(bare.length, end).replaceAll(/[^\n]/g, by));
+  const maskUntil = (end: number, mask = '_') => (bare += text.slice(bare.length, end).replaceAll(/[^\n]/g, mask));
   const lineEnd = (from: number) => (text.includes('\n', from) ? text.indexOf('\n', from) : text.length);
   while (bare.length < text.length) {
     const at = bare.length;
-    const [letter, inside] = [text.charAt(at), open.at(-1)];
+    const [character, innermost] = [text.charAt(at), open.at(-1)];
     variable.lastIndex = at;
-    const name = letter === '$' && inside?.endsWith("'") !== true ? variable.exec(text) : null;
+    const name = character === '$' && innermost?.endsWith("'") !== true ? variable.exec(text) : null;
     if (name !== null) expanded.add(name[1] ?? name[2] ?? '');
-    if (letter === '\\' && inside !== "'") hide(at + 2);
-    else if (inside === "'" || inside === "$'" || inside === '"') {
-      if (letter === inside.at(-1)) open.pop();
-      else if (inside === '"' && letter === '(' && text[at - 1] === '$') open.push('(');
-      hide(at + 1);
-    } else if (letter === '#' && /^[\s;]?$/.test(text.charAt(at - 1))) hide(lineEnd(at), ' ');
-    else if (letter === '\n' && documents.length > 0) {
-      bare += letter;
+    if (character === '\\' && innermost !== "'") maskUntil(at + 2);
+    else if (innermost === "'" || innermost === "$'" || innermost === '"') {
+      if (character === innermost.at(-1)) open.pop();
+      else if (innermost === '"' && character === '(' && text[at - 1] === '$') open.push('(');
+      maskUntil(at + 1);
+    } else if (character === '#' && /^[\s;]?$/.test(text.charAt(at - 1))) maskUntil(lineEnd(at), ' ');
+    else if (character === '\n' && pendingDelimiters.length > 0) {
+      bare += character;
       const end = lineEnd(at + 1);
-      // With a space before or after it, the last word is part of the document.
-      if (text.slice(at + 1, end).replace(/^\t+/, '') === documents[0]) documents.shift();
-      hide(end);
+      // The delimiter only ends the here-document if no space precedes or follows it.
+      if (text.slice(at + 1, end).replace(/^\t+/, '') === pendingDelimiters[0]) pendingDelimiters.shift();
+      maskUntil(end);
     } else {
       hereDocument.lastIndex = at;
-      const document = letter === '<' && text[at - 1] !== '<' && !isInArithmetic(bare) ? hereDocument.exec(text) : null;
-      if (document !== null) documents.push(document[1] ?? document[2] ?? document[3] ?? '');
-      if (letter === "'" || letter === '"') open.push(letter === "'" && text[at - 1] === '$' ? "$'" : letter);
-      else if (letter === '(' && inside === '(') open.push('(');
-      else if (letter === ')') open.pop();
-      bare += letter;
+      const document =
+        character === '<' && text[at - 1] !== '<' && !isInArithmetic(bare) ? hereDocument.exec(text) : null;
+      if (document !== null) pendingDelimiters.push(document[1] ?? document[2] ?? document[3] ?? '');
+      if (character === "'" || character === '"')
+        open.push(character === "'" && text[at - 1] === '$' ? "$'" : character);
+      else if (character === '(' && innermost === '(') open.push('(');
+      else if (character === ')') open.pop();
+      bare += character;
     }
   }
-  const quote = documents[0] ?? open.findLast((one) => one !== '(')?.at(-1) ?? null;
-  const closing = quote ?? unclosedIn(bare);
-  const goesOn = /(?:\||&&)\s*$/.test(bare) || (/(?<!\\)\\$/.test(text) && bare.endsWith('_'));
-  const missing = closing === null ? (goesOn ? 'its next line' : null) : `its closing ${closing}`;
+  const quote = pendingDelimiters[0] ?? open.findLast((one) => one !== '(')?.at(-1) ?? null;
+  const closing = quote ?? findMissingKeyword(bare);
+  const isContinued = /(?:\||&&)\s*$/.test(bare) || (/(?<!\\)\\$/.test(text) && bare.endsWith('_'));
+  const missing = closing === null ? (isContinued ? 'its next line' : null) : `its closing ${closing}`;
   return { bare, open: quote, missing, expanded };
 }
 
-/** There, `<<` shifts a number. */
+/** Whether the text ends inside `((`, where `<<` is a shift and not a here-document. */
 const isInArithmetic = (before: string) => /\(\([^)\n]*$/.test(before.slice(-200));
 
-/** The words that begin a compound command, with those that end it. */
+/** The keywords that begin a compound command, with those that end it. */
 const compounds = new Map(
   Object.entries({ if: 'fi', case: 'esac', for: 'done', while: 'done', until: 'done', select: 'done', '{': '}' }),
 );
 
-/** The word that ends the innermost compound command that is still open. */
-function unclosedIn(bare: string): string | null {
+/** Returns the keyword that would end the innermost open compound command, or null if none is open. */
+function findMissingKeyword(bare: string): string | null {
   const open: string[] = [];
   for (const command of bare.split(/[;&|()\n]/))
     for (const word of command.trim().split(/\s+/)) {
       const end = compounds.get(word);
       if (end !== undefined) open.push(end);
       else if (word === open.at(-1)) open.pop();
-      // Only after these words does another command begin.
+      // Stop at the first ordinary word. Only after these keywords does another command begin.
       if (!/^(?:if|then|el(?:se|if)|while|until|do|time|[!{}]|fi|done|esac)$/.test(word)) break;
     }
   return open.at(-1) ?? null;
 }
 
-/** The words of one simple command without their quotes. Returns as text why it is not one. */
+/**
+ * Splits one simple command into its arguments, without their quotes. Returns an error message if it has shell
+ * operators or an open quote.
+ */
 export function shellWords(line: string): readonly string[] | string {
   const { bare, open } = scanShell(line);
   if (open !== null) return `The closing ${open} is missing.`;

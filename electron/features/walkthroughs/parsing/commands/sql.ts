@@ -7,11 +7,14 @@ const keywords =
 
 type Recipes = Pick<Reading, 'recipe' | 'recipes'>;
 
-/** The client of the walkthrough's recipe. Null if its labs cannot run SQL, or the recipe is unknown. */
+/** Returns the SQL client of the walkthrough's recipe, or null if its labs cannot run SQL or the recipe is unknown. */
 export const sqlClientOf = ({ recipe, recipes }: Recipes): SqlClient | null =>
   (recipe && recipes.get(recipe.kind)?.sql) ?? null;
 
-/** SQL is also recognised in labs that cannot run it, so that its author is told why. */
+/**
+ * Returns the SQL clients of all recipes. SQL is recognised even in labs that cannot run it, so that the author gets a
+ * clear error.
+ */
 const allClients = ({ recipes }: Recipes) => [...recipes.values()].flatMap(({ sql }) => sql ?? []);
 
 /** Whether the language of a fence is SQL. */
@@ -19,19 +22,21 @@ export const isSqlLanguage = (language: string, reading: Recipes): boolean =>
   language === 'sql' || allClients(reading).some(({ languages }) => languages.includes(language));
 
 /**
- * Whether a block is meant for a database and not for a shell. Some keywords are also commands, e.g. `set` and
- * `truncate`, so in a fence of another language they must be in capitals.
+ * Whether a code block is meant for a database and not for a shell. Some keywords are also shell commands, e.g. `set`
+ * and `truncate`, so they must be in capitals unless the fence's language is SQL.
  */
 export function isSql(text: string, language: string, reading: Recipes): boolean {
   const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');
-  const isNamed = isSqlLanguage(language, reading);
-  if (/^\w+=[#>] /.test(start) || new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, isNamed ? 'i' : '').test(start))
+  const hasSqlLanguage = isSqlLanguage(language, reading);
+  if (/^\w+=[#>] /.test(start) || new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, hasSqlLanguage ? 'i' : '').test(start))
     return true;
   const callsClient = allClients(reading).some(({ program }) => start.split(/\W/).includes(program));
-  return isNamed && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !callsClient));
+  return hasSqlLanguage && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !callsClient));
 }
 
-/** The command that runs a block of SQL, and what was printed between its prompts. See `SqlClient.command`. */
+/**
+ * Converts an SQL block to the shell command that runs it, and the output between its prompts. See `SqlClient.command`.
+ */
 export function sqlPassages(text: string, isSaved: boolean, reading: Recipes): readonly Passage[] {
   const client = sqlClientOf(reading) ?? allClients(reading)[0];
   const { line, printed } = client?.command(text, isSaved) ?? { line: text, printed: '' };
