@@ -1,7 +1,8 @@
 /**
- * Replaces the `electron` module on machines without its binary. `start-up.test.ts` bundles it into the packages of a
- * copy of `dist/`. The window is a page in real Chromium with the real preload script, and the backend is a real
- * process. This module passes the messages of their ports on. It writes all calls to Electron to stdout, as JSON lines.
+ * A test double for the `electron` module, for machines without Electron's binary. `start-up.test.ts` bundles it into
+ * the packages of a copy of `dist/`. The window is a page in real Chromium with the real preload script, and the
+ * backend is a real process. This module relays the messages between their ports, and logs the calls to Electron to
+ * stdout as JSON lines. The test configures it with `DOUBLE_*` environment variables.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
@@ -13,7 +14,7 @@ import type { Page } from '@playwright/test';
 
 const report = (event: string, detail: unknown = null) =>
   process.stdout.write(`${JSON.stringify({ event, detail })}\n`);
-const setting = (name: string) => process.env[name] ?? '';
+const readEnvironment = (name: string) => process.env[name] ?? '';
 /** The page's address. Chromium does not support our own URL scheme. */
 const pageOrigin = 'https://quorate-app.test';
 let scheme = '';
@@ -50,26 +51,26 @@ export class MessageChannelMain {
 class App extends EventEmitter {
   #ready = false;
   #holdsLock = false;
-  readonly isPackaged = setting('DOUBLE_PACKAGED') === 'yes';
+  readonly isPackaged = readEnvironment('DOUBLE_PACKAGED') === 'yes';
   setAsDefaultProtocolClient = (name: string) => report('deep links', name);
   setAboutPanelOptions = () => {};
   showAboutPanel = () => {};
   getVersion = () => '0.0.0';
   isReady = () => this.#ready;
   requestSingleInstanceLock(): boolean {
-    const lock = setting('DOUBLE_LOCK');
+    const lock = readEnvironment('DOUBLE_LOCK');
     try {
       mkdirSync(lock);
     } catch {
-      // Write to another place and move the file, so that the watcher never sees an incomplete one.
-      const words = `${lock}-${process.pid}`;
-      writeFileSync(words, JSON.stringify(process.argv));
-      renameSync(words, join(lock, `${process.pid}`));
+      // Write a temporary file and rename it, so that the first instance's watcher never sees an incomplete file.
+      const temporaryFile = `${lock}-${process.pid}`;
+      writeFileSync(temporaryFile, JSON.stringify(process.argv));
+      renameSync(temporaryFile, join(lock, `${process.pid}`));
       report('second instance');
       return false;
     }
     watch(lock, (_kind, name) => {
-      // Removing the folder when this instance ends also causes an event.
+      // Removing the lock folder when this instance exits also causes an event.
       if (name === null || !existsSync(join(lock, name))) return;
       this.emit('second-instance', {}, JSON.parse(readFileSync(join(lock, name), 'utf8')));
     }).unref();
@@ -80,7 +81,7 @@ class App extends EventEmitter {
   whenReady(): Promise<void> {
     return new Promise((resolve) => {
       setImmediate(() => {
-        // As macOS can do.
+        // macOS can emit `activate` before the app is ready, so the double does too.
         this.emit('activate');
         this.#ready = true;
         report('ready');
@@ -92,7 +93,7 @@ class App extends EventEmitter {
     let prevented = false;
     this.emit('before-quit', { preventDefault: () => (prevented = true) });
     if (prevented) return;
-    if (this.#holdsLock) rmSync(setting('DOUBLE_LOCK'), { recursive: true, force: true });
+    if (this.#holdsLock) rmSync(readEnvironment('DOUBLE_LOCK'), { recursive: true, force: true });
     report('quit');
     void browser?.close().finally(() => process.exit(0));
     if (browser === null) process.exit(0);
@@ -125,14 +126,14 @@ export const Menu = { buildFromTemplate: (template: unknown) => template, setApp
 
 let browser: { close(): Promise<void> } | null = null;
 
-/** A message of a port, encoded for JSON: text, or bytes as base64. */
-type Carried = string | { readonly bytes: string };
-const carry = (frame: unknown): Carried =>
+/** A port's message, encoded for JSON: text, or bytes as base64. */
+type EncodedFrame = string | { readonly bytes: string };
+const encodeFrame = (frame: unknown): EncodedFrame =>
   typeof frame === 'string' ? frame : { bytes: Buffer.from(frame as Uint8Array).toString('base64') };
-const unpack = (frame: Carried) =>
+const decodeFrame = (frame: EncodedFrame) =>
   typeof frame === 'string' ? frame : new Uint8Array(Buffer.from(frame.bytes, 'base64'));
 
-class Contents extends EventEmitter {
+class FakeWebContents extends EventEmitter {
   readonly #ports: PortMain[] = [];
   constructor(readonly page: Promise<Page>) {
     super();
@@ -147,7 +148,7 @@ class Contents extends EventEmitter {
         port.on(
           'message',
           ({ data }: { data: unknown }) =>
-            void page.evaluate(`doubleToPage(${id}, ${JSON.stringify(carry(data))})`).catch(() => {}),
+            void page.evaluate(`doubleToPage(${id}, ${JSON.stringify(encodeFrame(data))})`).catch(() => {}),
         );
         port.start();
         // As in Electron, messages to a page that is closing are lost.
@@ -155,13 +156,16 @@ class Contents extends EventEmitter {
       });
     }
   }
-  fromPage(id: number, frame: Carried) {
-    this.#ports[id]?.postMessage(unpack(frame));
+  fromPage(id: number, frame: EncodedFrame) {
+    this.#ports[id]?.postMessage(decodeFrame(frame));
   }
 }
 
-/** The environment of a sandboxed preload script: `require('electron')` and the page. */
-const preloadFrame = (code: string) => `(() => {
+/**
+ * Wraps a preload script in the environment that Electron's sandbox provides: `require('electron')` and ports to the
+ * main process.
+ */
+const wrapPreloadScript = (code: string) => `(() => {
   const listeners = {}, ports = [];
   const carry = (f) => typeof f === 'string' ? f : { bytes: btoa(String.fromCharCode(...f)) };
   const unpack = (f) => typeof f === 'string' ? f : Uint8Array.from(atob(f.bytes), (c) => c.charCodeAt(0));
@@ -182,39 +186,43 @@ const preloadFrame = (code: string) => `(() => {
 })();`;
 
 export class BrowserWindow extends EventEmitter {
-  readonly webContents: Contents;
+  readonly webContents: FakeWebContents;
   #destroyed = false;
   constructor(options: { webPreferences: { preload: string } }) {
     super();
     if (!app.isReady()) throw new Error('Cannot create BrowserWindow before app is ready');
     report('window', options.webPreferences);
-    this.webContents = new Contents(this.#open(options.webPreferences.preload));
+    this.webContents = new FakeWebContents(this.#open(options.webPreferences.preload));
     app.emit('web-contents-created', {}, this.webContents);
   }
   async #open(preload: string): Promise<Page> {
-    const { chromium } = createRequire(setting('DOUBLE_ROOT'))('@playwright/test') as typeof import('@playwright/test');
+    const { chromium } = createRequire(readEnvironment('DOUBLE_ROOT'))(
+      '@playwright/test',
+    ) as typeof import('@playwright/test');
     const opened = await chromium.launch({
-      executablePath: setting('DOUBLE_CHROMIUM'),
-      args: [`--remote-debugging-port=${setting('DOUBLE_PORT')}`],
+      executablePath: readEnvironment('DOUBLE_CHROMIUM'),
+      args: [`--remote-debugging-port=${readEnvironment('DOUBLE_PORT')}`],
     });
     browser = opened;
     const page = await opened.newPage({ viewport: { width: 1440, height: 900 } });
-    await page.exposeFunction('doubleFromPage', (id: number, frame: Carried) => this.webContents.fromPage(id, frame));
+    await page.exposeFunction('doubleFromPage', (id: number, frame: EncodedFrame) =>
+      this.webContents.fromPage(id, frame),
+    );
     await page.exposeFunction('doubleSend', (channel: string) => {
       const frame = { parent: null, origin: `${scheme}://app` };
       ipcMain.emit(channel, { senderFrame: frame, sender: this.webContents });
     });
-    await page.addInitScript(preloadFrame(readFileSync(preload, 'utf8')));
+    await page.addInitScript(wrapPreloadScript(readFileSync(preload, 'utf8')));
     await page.route(`${pageOrigin}/**`, async (route) => {
       const request = route.request();
-      const answer = await serve({
+      const response = await serve({
         method: request.method(),
         url: request.url().replace(pageOrigin, `${scheme}://app`),
       });
       await route.fulfill({
-        status: answer.status,
-        headers: Object.fromEntries(answer.headers),
-        body: Buffer.from(await answer.arrayBuffer()),
+        status: response.status,
+        headers: Object.fromEntries(response.headers),
+        body: Buffer.from(await response.arrayBuffer()),
       });
     });
     page.on('close', () => {
@@ -235,12 +243,15 @@ export class BrowserWindow extends EventEmitter {
   restore = () => {};
 }
 
-class Utility extends EventEmitter {
+class FakeUtilityProcess extends EventEmitter {
   readonly #child: ChildProcess;
   readonly #ports: PortMain[] = [];
   constructor(script: string) {
     super();
-    this.#child = fork(script, { serialization: 'advanced', execArgv: ['--import', setting('DOUBLE_PARENT_PORT')] });
+    this.#child = fork(script, {
+      serialization: 'advanced',
+      execArgv: ['--import', readEnvironment('DOUBLE_PARENT_PORT')],
+    });
     report('backend', this.#child.pid);
     this.#child.on('message', ({ port, data }: { port: number; data: unknown }) =>
       this.#ports[port]?.postMessage(data),
@@ -262,10 +273,10 @@ class Utility extends EventEmitter {
     });
     this.#send({ message, ports: ids });
   }
-  /** As in Electron, messages to a process that has just ended are lost. */
+  /** Sends a message to the backend. As in Electron, messages to a process that has just exited are lost. */
   #send(message: object) {
     this.#child.send(message, () => undefined);
   }
 }
-export const utilityProcess = { fork: (script: string) => new Utility(script) };
+export const utilityProcess = { fork: (script: string) => new FakeUtilityProcess(script) };
 export type { UtilityProcess, WebContents, Session, MenuItemConstructorOptions } from 'electron';

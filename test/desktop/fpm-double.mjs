@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Replaces `fpm`, which electron-builder downloads to make Debian packages: puts the files in their places, and packs
- * them with dpkg-deb.
+ * A test double for `fpm`, which electron-builder downloads to build Debian packages. Copies each `SOURCE=/DESTINATION`
+ * argument into a package tree, adds the control file and maintainer scripts, and packs the tree with dpkg-deb.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -5,8 +5,8 @@ import { nodeImages } from '../../electron/core/recipes/node-images.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 
 /**
- * Tags of all node images that a Quorate in this folder would build, and the versions of its shipped recipes. They are
- * hashes of all their files.
+ * Returns the tags of all node images that the Quorate installation in `folder` would build, and the versions of its
+ * shipped recipes. Both are hashes of the source files, so two installations with the same result have the same files.
  */
 export async function imageTags(folder: string): Promise<readonly string[]> {
   const resources = join(folder, 'resources');

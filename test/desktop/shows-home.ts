@@ -3,13 +3,13 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 /**
- * `node test/desktop/shows-home.ts PROGRAM [ARGUMENT…]`, with Node 24: starts a packaged app, and fails unless it shows
- * Home with the recipes from its backend. The fuses switch Node's inspector off, so Playwright connects to Chromium's
- * port and not through its launcher for Electron.
+ * A smoke test of a packaged app. Usage, with Node 24: `node test/desktop/shows-home.ts PROGRAM [ARGUMENT…]`. Starts
+ * the app, and fails unless it shows the Home screen with the recipes from its backend. Electron's fuses disable Node's
+ * inspector, so Playwright connects to Chromium's debugging port instead of using its Electron launcher.
  */
-const [program = '', ...words] = process.argv.slice(2);
+const [program = '', ...args] = process.argv.slice(2);
 const timeout = 60_000;
-const app = spawn(program, [...words, '--remote-debugging-port=0'], { stdio: ['ignore', 'ignore', 'pipe'] });
+const app = spawn(program, [...args, '--remote-debugging-port=0'], { stdio: ['ignore', 'ignore', 'pipe'] });
 let timer: NodeJS.Timeout | undefined;
 try {
   const address = await new Promise<string>((resolve, reject) => {
@@ -19,8 +19,8 @@ try {
       .on('close', (code, signal) => reject(new Error(`${program} ended with ${signal ?? code}.`)));
     createInterface({ input: app.stderr }).on('line', (line) => {
       console.error(line);
-      const found = /^DevTools listening on (ws:\S+)/.exec(line)?.[1];
-      if (found !== undefined) resolve(found);
+      const debuggerUrl = /^DevTools listening on (ws:\S+)/.exec(line)?.[1];
+      if (debuggerUrl !== undefined) resolve(debuggerUrl);
     });
   });
   const browser = await chromium.connectOverCDP(address);
@@ -34,7 +34,7 @@ try {
 } finally {
   clearTimeout(timer);
   app.kill();
-  // Its child processes may keep the pipe open.
+  // The app's child processes may keep the pipe open.
   app.stderr.destroy();
   app.unref();
 }

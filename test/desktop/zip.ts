@@ -1,9 +1,12 @@
 import { crc32 } from 'node:zlib';
 
-/** An uncompressed zip archive of executable files (PKWARE's APPNOTE, section 4.3). Node has no writer. */
+/**
+ * Builds an uncompressed zip archive of executable files, given as contents by path (PKWARE's APPNOTE, section 4.3).
+ * Node has no zip writer.
+ */
 export function zip(files: Readonly<Record<string, string>>): Buffer {
-  /** Little-endian numbers, each with its size in bytes. */
-  const numbers = (...fields: (readonly [value: number, size: number])[]) =>
+  /** Encodes little-endian numbers, each given with its size in bytes. */
+  const encodeNumbers = (...fields: (readonly [value: number, size: number])[]) =>
     Buffer.concat(
       fields.map(([value, size]) => {
         const bytes = Buffer.alloc(size);
@@ -15,7 +18,7 @@ export function zip(files: Readonly<Record<string, string>>): Buffer {
   let directory = Buffer.alloc(0);
   for (const [path, text] of Object.entries(files)) {
     const [name, data] = [Buffer.from(path), Buffer.from(text)];
-    const common = numbers(
+    const sharedHeaderFields = encodeNumbers(
       [10, 2],
       [0, 6],
       [33, 2],
@@ -24,11 +27,24 @@ export function zip(files: Readonly<Record<string, string>>): Buffer {
       [data.length, 4],
       [name.length, 4],
     );
-    const place = numbers([0, 6], [0, 2], [0o100755, 2], [entries.length, 4]);
-    directory = Buffer.concat([directory, numbers([0x02014b50, 4], [0x031e, 2]), common, place, name]);
-    entries = Buffer.concat([entries, numbers([0x04034b50, 4]), common, name, data]);
+    const modeAndOffset = encodeNumbers([0, 6], [0, 2], [0o100755, 2], [entries.length, 4]);
+    directory = Buffer.concat([
+      directory,
+      encodeNumbers([0x02014b50, 4], [0x031e, 2]),
+      sharedHeaderFields,
+      modeAndOffset,
+      name,
+    ]);
+    entries = Buffer.concat([entries, encodeNumbers([0x04034b50, 4]), sharedHeaderFields, name, data]);
   }
   const count = Object.keys(files).length;
-  const end = numbers([0x06054b50, 4], [0, 4], [count, 2], [count, 2], [directory.length, 4], [entries.length, 6]);
+  const end = encodeNumbers(
+    [0x06054b50, 4],
+    [0, 4],
+    [count, 2],
+    [count, 2],
+    [directory.length, 4],
+    [entries.length, 6],
+  );
   return Buffer.concat([entries, directory, end]);
 }

@@ -2,7 +2,7 @@ import { setTimeout as realPause } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
 
 /**
- * Fakes the clock until the test ends, for code that mixes time limits with real files or sockets. The clock keeps its
+ * Fakes the clock until the test ends, for code that mixes timeouts with real files or sockets. The clock keeps its
  * usual speed, except in {@link fastForward}.
  */
 export function useFastClock(): void {
@@ -11,7 +11,8 @@ export function useFastClock(): void {
 }
 
 /**
- * Runs the clock of {@link useFastClock} about 25 times as fast until `work` ends. Real I/O proceeds between its steps.
+ * Runs the clock of {@link useFastClock} about 25 times as fast until `work` settles, and returns its result. Real I/O
+ * proceeds between the clock's steps.
  */
 export async function fastForward<T>(work: Promise<T>): Promise<T> {
   let hasEnded = false;

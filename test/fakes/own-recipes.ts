@@ -15,7 +15,7 @@ import { statusShell } from './recipe-folders/status-shell.ts';
 
 type Files = Readonly<Record<string, string | Uint8Array>>;
 
-/** A folder that is removed after the test. */
+/** Creates a temporary folder with these files and returns its path. The folder is removed after the test. */
 export function folderWith(files: Files = {}): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'quorate-recipe-')));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
@@ -23,6 +23,7 @@ export function folderWith(files: Files = {}): string {
   return folder;
 }
 
+/** Writes files, given as contents by relative path, into `folder`, and creates their parent folders. */
 export function writeFiles(folder: string, files: Files): void {
   for (const [path, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -30,14 +31,18 @@ export function writeFiles(folder: string, files: Files): void {
   }
 }
 
-/** The files of the recipe `mine`, with these further lines in its recipe.yaml. */
+/**
+ * Returns the files of a minimal recipe folder named `mine`. `lines` are added to its recipe.yaml, and `build` is the
+ * command that its Dockerfile runs.
+ */
 export const mine = (lines = '', build = 'true') => ({
   'recipe.yaml': recipeText(`join: [{ title: Join, run: join-it }]\n${lines}`),
   Dockerfile: `FROM quorate/node\nRUN ${build}\n`,
 });
 
 /**
- * A whole backend on a fake engine, with a state folder of its own. Its labs form no cluster, so no step waits for one.
+ * A fixture for tests of user-defined recipes: a complete backend on a fake engine, with a temporary state folder. Its
+ * labs form no cluster, so no step waits for one.
  */
 export class OwnRecipes {
   readonly engine = new FakeEngine();
@@ -59,30 +64,34 @@ export class OwnRecipes {
     });
   }
 
-  /** The next process: it only knows what the engine and the state folder have. */
+  /** Simulates a restart of Quorate. The new backend knows only what the engine and the state folder contain. */
   async restart(): Promise<void> {
     await this.#workbench.close();
     this.#workbench = this.#open();
   }
 
+  /** Restarts the backend with an empty state folder. The engine keeps its labs and images. */
   async loseState(): Promise<void> {
     await this.#workbench.close();
     rmSync(join(this.state, 'quorate'), { recursive: true, force: true });
     this.#workbench = this.#open();
   }
 
+  /**
+   * Returns the review of the recipe folder at `path`, which a user reads before approving it. Throws if it is invalid.
+   */
   async look(path: string): Promise<RecipeReview> {
     const { review, problems } = await this.client.call('recipe.look', { path });
     if (review === null) throw new Error(JSON.stringify(problems));
     return review;
   }
 
-  async approve(path: string, how: Omit<RecipeApproval, 'hash'> = {}): Promise<RecipeReview> {
-    return this.client.call('recipe.approve', { hash: (await this.look(path)).hash, ...how });
+  async approve(path: string, options: Omit<RecipeApproval, 'hash'> = {}): Promise<RecipeReview> {
+    return this.client.call('recipe.approve', { hash: (await this.look(path)).hash, ...options });
   }
 
-  deploy(recipe: string, more: Partial<RequestInput> = {}): Promise<RunView> {
-    const input = { recipe, name: 'a', nodes: 1, settings: { form: false }, ...more };
+  deploy(recipe: string, overrides: Partial<RequestInput> = {}): Promise<RunView> {
+    const input = { recipe, name: 'a', nodes: 1, settings: { form: false }, ...overrides };
     return this.done(() => this.client.call('lab.deploy', input));
   }
 
@@ -98,13 +107,13 @@ export class OwnRecipes {
     });
   }
 
-  /** Runs the command line in a terminal whose user answers no. */
-  quorate(...words: readonly string[]) {
+  /** Runs the command line with these arguments, in a terminal whose user answers no to every prompt. */
+  quorate(...args: readonly string[]) {
     const { engine, recipes } = this.#workbench;
-    return commandLine({ client: this.client, engine, recipes }, ...words);
+    return commandLine({ client: this.client, engine, recipes }, ...args);
   }
 
-  /** The tags of the images of recipes in the engine. */
+  /** Returns the tags of the engine's images that were built from user-defined recipes. */
   images(): readonly string[] {
     return [...this.engine.imageTags].filter((tag) => tag.includes('/own-'));
   }

@@ -12,8 +12,9 @@ import type { FakeProgram } from '../engines/fake-process.ts';
 import { packetOf } from './frames.ts';
 
 /**
- * The lab `a` with three nodes in one network, whose tcpdumps print what a test tells them. They refuse the filter
- * `bad`.
+ * Creates a fixture for packet capture tests: the lab `a` on a fake engine, with three nodes in one network. Each node
+ * has a fake tcpdump, which prints the frames that the test passes to `sees`, reports `kernel.dropped` on exit, and
+ * rejects the filter `bad` as a syntax error.
  */
 export async function capturedLab() {
   const engine = new FakeEngine();
@@ -57,8 +58,8 @@ export async function capturedLab() {
     return found;
   };
   const deps = { engine, labs: { find }, images: { ensure: () => Promise.resolve('image') }, recipes, lookPause: 5 };
-  const open: OpenCapture = async (...asked) => {
-    const capture = await openCapture(deps, ...asked);
+  const open: OpenCapture = async (...args) => {
+    const capture = await openCapture(deps, ...args);
     onTestFinished(async () => void (await capture.stop()));
     return capture;
   };
@@ -76,7 +77,10 @@ export async function capturedLab() {
   };
 }
 
-/** The times of all packets until the end, and that end. */
+/**
+ * Reads a capture to its end, and returns the timestamps of all packets in microseconds together with the result of
+ * stopping it.
+ */
 export async function readAll(capture: Capture) {
   const times: number[] = [];
   for await (const batch of capture.batches()) times.push(...batch.map(({ micros }) => micros));

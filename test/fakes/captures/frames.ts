@@ -1,14 +1,18 @@
 import type { Packet } from '../../../electron/features/captures/taps/tap.ts';
 
-/** The addresses of `node-N` are 10.0.0.N and 02:00:00:00:00:0N. */
+/**
+ * Returns the test node that has this IP or MAC address, if any. The addresses of `node-N` are 10.0.0.N and
+ * 02:00:00:00:00:0N.
+ */
 export function nodeAt(address: string): string | undefined {
   const [, number] = /^(?:10\.0\.0\.|02:00:00:00:00:0)(\d)$/.exec(address) ?? [];
   return number === undefined ? undefined : `node-${number}`;
 }
 
-/** A node's number, and a port. */
+/** One end of a connection: a node's number and a port. */
 export type End = readonly [node: number, port: number];
 
+/** Writes the ports into `content` (a TCP or UDP header with payload), and prepends Ethernet and IPv4 headers. */
 function ipFrame(protocol: number, from: End, to: End, content: Buffer): Buffer {
   content.writeUInt16BE(from[1], 0);
   content.writeUInt16BE(to[1], 2);
@@ -18,6 +22,7 @@ function ipFrame(protocol: number, from: End, to: End, content: Buffer): Buffer 
   return Buffer.concat([ethernet, ip, content]);
 }
 
+/** The fields of a TCP segment that a test can set. The ACK flag is set if `ack` is given. */
 export interface Segment {
   readonly seq: number;
   readonly ack?: number;
@@ -25,6 +30,7 @@ export interface Segment {
   readonly payload?: string | Buffer;
 }
 
+/** Builds an Ethernet frame with a TCP segment between two test nodes. Checksums are zero. */
 export function tcpFrame(from: End, to: End, { seq, ack, isSyn = false, payload = '' }: Segment): Buffer {
   const header = Buffer.alloc(20);
   header.writeUInt32BE(seq >>> 0, 4);
@@ -33,10 +39,11 @@ export function tcpFrame(from: End, to: End, { seq, ack, isSyn = false, payload 
   return ipFrame(6, from, to, Buffer.concat([header, Buffer.from(payload)]));
 }
 
+/** Builds an Ethernet frame with a UDP datagram between two test nodes. */
 export const udpFrame = (from: End, to: End, payload: string | Buffer): Buffer =>
   ipFrame(17, from, to, Buffer.concat([Buffer.alloc(8), Buffer.from(payload)]));
 
-/** A frame as node-1 has seen it. */
+/** Wraps a frame as a packet that node-1 captured on the `mgmt` network at `micros`. */
 export const packetOf = (bytes: Buffer, micros = 0): Packet => ({
   bytes,
   micros,

@@ -4,19 +4,20 @@ import { createProgram } from '../../../electron/cli/program/program.ts';
 import * as verbs from '../../../electron/cli/verbs.ts';
 import { recipes } from '../../../electron/products/index.ts';
 
-/** The definitions of all commands. They parse their arguments, and then do nothing. */
+/** Creates the command line's program with no-op handlers: its commands parse their arguments, and then do nothing. */
 export function idleProgram() {
   const nothing = () => Promise.resolve();
   return createProgram({ withWorkbench: nothing, withEngine: nothing, print: () => {}, serve: nothing }, '0.0.0');
 }
 
 /**
- * Runs a command line on a backend of a test, in a terminal whose user answers every question with no.
- * @returns the exit code that the verb returned, or the error that it threw, and both outputs
+ * Runs Quorate's command line in this process against a test's backend, in a fake terminal whose user answers no to
+ * every prompt.
+ * @returns the verb's exit code or the error that it threw, with stdout and stderr
  */
 export async function commandLine(
   backend: { readonly client: object; readonly engine?: object; readonly recipes?: object },
-  ...words: readonly string[]
+  ...args: readonly string[]
 ) {
   const result = { code: null as number | null, error: null as unknown, stdout: '', stderr: '' };
   const terminal = () => Object.assign(new PassThrough(), { isTTY: true });
@@ -26,7 +27,7 @@ export async function commandLine(
     if (text.includes('[y/N]')) setImmediate(() => stdin.write('n\n'));
   });
   const write = (text: string) => void (result.stdout += text);
-  const given = {
+  const context = {
     recipes,
     stdout: new PassThrough(),
     directClient: backend.client,
@@ -39,18 +40,18 @@ export async function commandLine(
   const program = createProgram(
     {
       withWorkbench: async (json, verb) => {
-        result.code = (await verb({ ...given, json } as unknown as Cli, verbs)) ?? 0;
+        result.code = (await verb({ ...context, json } as unknown as Cli, verbs)) ?? 0;
       },
       withEngine: async (verb) => {
         const look = () => (backend.client as Cli['client']).call('engine.look', {});
-        const withBackend: EngineCli['withBackend'] = (ask) => ask(given as unknown as Cli);
-        result.code = await verb({ ...given, look, withBackend } as unknown as EngineCli);
+        const withBackend: EngineCli['withBackend'] = (action) => action(context as unknown as Cli);
+        result.code = await verb({ ...context, look, withBackend } as unknown as EngineCli);
       },
       print: write,
       serve: () => Promise.resolve(),
     },
     '0.0.0',
   );
-  await program.parseAsync(words, { from: 'user' }).catch((error: unknown) => (result.error = error));
+  await program.parseAsync(args, { from: 'user' }).catch((error: unknown) => (result.error = error));
   return result;
 }

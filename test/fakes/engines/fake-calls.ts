@@ -2,7 +2,7 @@ import type { EngineNodes, LabListing } from '../../../electron/engines/engine.t
 import type { NodeAccess } from '../../../electron/engines/node-access.ts';
 import { LabError } from '../../../shared/errors.ts';
 
-/** The name of a call in `FakeCalls.lines`. */
+/** The name of an engine method, as it is logged in `FakeCalls.lines` and passed to `fail`. */
 export type FakeCall =
   | keyof (LabListing & NodeAccess & Omit<EngineNodes, 'create' | 'remove'>)
   | `${'has' | 'pull' | 'import' | 'build' | 'remove'}Image`
@@ -20,8 +20,8 @@ export type FakeCall =
   | 'listSnapshots';
 
 /**
- * Handles the calls to a FakeEngine: records them, lets them fail if a test asks for it, and refuses them while the
- * engine is away.
+ * Intercepts every call to a FakeEngine: logs it, injects the failures that a test has scheduled, and rejects it while
+ * the engine is unreachable (`away`).
  */
 export class FakeCalls {
   /** All calls in order, e.g. `createNode a-node-1`, `exec a-node-1 microovn status`. */
@@ -29,12 +29,14 @@ export class FakeCalls {
   away = false;
   private readonly failures: { method: string; left: number; error: LabError }[] = [];
 
+  /** Schedules `error` for the `nth` call of `method`, counted from this point. */
   fail(method: FakeCall, nth: number, error: LabError): void {
     this.failures.push({ method, left: nth, error });
   }
 
-  async run<T>(method: FakeCall, words: readonly string[], act: () => T | Promise<T>): Promise<T> {
-    this.lines.push([method, ...words].join(' '));
+  /** Logs a call, then throws a scheduled failure or returns the result of `act`. */
+  async run<T>(method: FakeCall, args: readonly string[], act: () => T | Promise<T>): Promise<T> {
+    this.lines.push([method, ...args].join(' '));
     await Promise.resolve();
     if (this.away) throw new LabError('engine/unreachable', 'The engine is away.');
     for (const failure of this.failures.filter((each) => each.method === method)) {

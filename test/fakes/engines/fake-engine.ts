@@ -30,26 +30,27 @@ import { FakeSnapshots } from './fake-snapshots.ts';
 import { FakeVolumes } from './fake-volumes.ts';
 
 /**
- * An engine in memory that behaves like a real one (test/engine/contract.test.ts tests both). Tests control its
- * commands with `onExec` and `onAttach`, let calls fail with `fail`, and make it unreachable with `goAway`.
+ * An in-memory container engine that behaves like a real one (test/engine/contract.test.ts tests both). Tests script
+ * the commands in nodes with `onExec` and `onAttach`, inject failures with `fail`, and make the engine unreachable with
+ * `goAway`.
  */
 export class FakeEngine implements Engine, Engines {
   readonly traits: EngineTraits;
   /** Returns the results of commands. The default is exit code 0 without output. */
   onExec: (exec: FakeExec) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
-  /** Controls attached commands, and those of sidecars. */
+  /** Called for each attached or sidecar command, so that the test can script its output and exit. */
   onAttach: (program: FakeProgram) => void = () => undefined;
   usage = { cpuPercent: 1.5, memoryMiB: 64 };
 
-  private readonly recorded = new FakeCalls();
+  private readonly callLog = new FakeCalls();
   private readonly sentEvents: FakeEvents;
   private readonly storedNodes: FakeNodes;
   private readonly storedNetworks: FakeNetworks;
-  private readonly store = new FakeImages(() => this.storedNodes.all);
+  private readonly storedImages = new FakeImages(() => this.storedNodes.all);
   private readonly storedVolumes = new FakeVolumes();
   private readonly storedSnapshots = new FakeSnapshots();
   private readonly runningSidecars = new Map<string, FakeProcess>();
-  private count = 0;
+  private lastId = 0;
 
   /** @param idPrefix distinguishes the ids of several engines */
   constructor(
@@ -67,30 +68,30 @@ export class FakeEngine implements Engine, Engines {
 
   /** All calls in order, e.g. `createNode a-node-1`, `exec a-node-1 microovn status`. */
   get calls(): string[] {
-    return this.recorded.lines;
+    return this.callLog.lines;
   }
 
   /** Tags of the existing images. */
   get imageTags(): Set<string> {
-    return this.store.tags;
+    return this.storedImages.tags;
   }
 
-  /** Lets the nth next call of a method fail, e.g. `fail('createNode', 2)`. */
+  /** Makes the `nth` call of a method fail, counted from this point, e.g. `fail('createNode', 2)`. */
   fail(method: FakeCall, nth = 1, error = new LabError('engine/refused', `The engine could not ${method}.`)): void {
-    this.recorded.fail(method, nth, error);
+    this.callLog.fail(method, nth, error);
   }
 
   /** Makes the engine unreachable: all calls fail with `engine/unreachable`, and events end. */
   goAway(): void {
-    this.recorded.away = true;
+    this.callLog.away = true;
     this.sentEvents.end();
   }
 
   comeBack(): void {
-    this.recorded.away = false;
+    this.callLog.away = false;
   }
 
-  /** Lets a node end by itself. */
+  /** Simulates a node that exits by itself with this exit code. */
   die(id: string, exitCode: number): void {
     this.storedNodes.end(this.storedNodes.need(id), exitCode);
   }
@@ -103,13 +104,13 @@ export class FakeEngine implements Engine, Engines {
   health(): Promise<EngineHealth> {
     const common = { engine: 'fake', version: '1', apiVersion: '1', cores: 2, memoryMiB: 2048, tried: [] };
     return Promise.resolve(
-      this.recorded.away
+      this.callLog.away
         ? { ...common, state: 'stopped', message: 'The engine is away.', fix: 'fake start' }
         : { ...common, state: 'ready', message: 'Fake 1 is ready.', fix: '' },
     );
   }
 
-  /** It is the only engine. */
+  /** Returns this engine for every engine target, because it is the only one. */
   at(): Promise<Engine> {
     return Promise.resolve(this);
   }
@@ -123,34 +124,35 @@ export class FakeEngine implements Engine, Engines {
   }
 
   readonly images: EngineImages = {
-    has: (tag) => this.recorded.run('hasImage', [tag], () => this.imageTags.has(tag)),
-    pull: (tag, _onLine, signal) => this.recorded.run('pullImage', [tag], () => this.store.pull(tag, signal)),
-    import: (source, signal) => this.recorded.run('importImage', [source.tag], () => this.store.add(source, signal)),
+    has: (tag) => this.callLog.run('hasImage', [tag], () => this.imageTags.has(tag)),
+    pull: (tag, _onLine, signal) => this.callLog.run('pullImage', [tag], () => this.storedImages.pull(tag, signal)),
+    import: (source, signal) =>
+      this.callLog.run('importImage', [source.tag], () => this.storedImages.add(source, signal)),
     build: (source, onLine, signal) =>
-      this.recorded.run('buildImage', [source.tag], async () => {
-        await this.store.add(source, signal);
+      this.callLog.run('buildImage', [source.tag], async () => {
+        await this.storedImages.add(source, signal);
         onLine(`Successfully tagged ${source.tag}`);
       }),
-    remove: (tag) => this.recorded.run('removeImage', [tag], () => this.store.remove(tag)),
-    list: () => this.recorded.run('listImages', [], () => this.store.list()),
+    remove: (tag) => this.callLog.run('removeImage', [tag], () => this.storedImages.remove(tag)),
+    list: () => this.callLog.run('listImages', [], () => this.storedImages.list()),
   };
 
   readonly networks: EngineNetworks = {
     create: (spec, signal) =>
-      this.recorded.run('createNetwork', [spec.name], () => {
+      this.callLog.run('createNetwork', [spec.name], () => {
         alive(signal);
         return this.storedNetworks.create(spec);
       }),
     remove: (name) =>
-      this.recorded.run('removeNetwork', [name], () => this.storedNetworks.remove(name, this.storedNodes.all)),
+      this.callLog.run('removeNetwork', [name], () => this.storedNetworks.remove(name, this.storedNodes.all)),
     subnets: () =>
-      this.recorded.run('subnets', [], () => this.storedNetworks.all.map(({ subnet, name }) => ({ subnet, name }))),
-    list: () => this.recorded.run('listNetworks', [], () => this.storedNetworks.all),
+      this.callLog.run('subnets', [], () => this.storedNetworks.all.map(({ subnet, name }) => ({ subnet, name }))),
+    list: () => this.callLog.run('listNetworks', [], () => this.storedNetworks.all),
   };
 
   readonly nodes: EngineNodes = {
     create: (spec, signal) =>
-      this.recorded.run('createNode', [spec.name], () => {
+      this.callLog.run('createNode', [spec.name], () => {
         alive(signal);
         this.storedNodes.refuseTaken(spec.name);
         const disk = this.storedSnapshots.filesFor(spec);
@@ -163,13 +165,14 @@ export class FakeEngine implements Engine, Engines {
         this.storedNodes.create({ ...spec, labels: { ...spec.labels, ...labels } }, id, files);
         return id;
       }),
-    start: (id) => this.onNode('start', id, [], (node) => this.storedNodes.start(node)),
-    stop: (id, graceSeconds) => this.onNode('stop', id, [String(graceSeconds)], (node) => this.storedNodes.stop(node)),
-    kill: (id) => this.onNode('kill', id, [], (node) => this.storedNodes.kill(node)),
-    pause: (id) => this.onNode('pause', id, [], (node) => this.storedNodes.pause(node)),
-    unpause: (id) => this.onNode('unpause', id, [], (node) => this.storedNodes.unpause(node)),
+    start: (id) => this.runNodeCall('start', id, [], (node) => this.storedNodes.start(node)),
+    stop: (id, graceSeconds) =>
+      this.runNodeCall('stop', id, [String(graceSeconds)], (node) => this.storedNodes.stop(node)),
+    kill: (id) => this.runNodeCall('kill', id, [], (node) => this.storedNodes.kill(node)),
+    pause: (id) => this.runNodeCall('pause', id, [], (node) => this.storedNodes.pause(node)),
+    unpause: (id) => this.runNodeCall('unpause', id, [], (node) => this.storedNodes.unpause(node)),
     remove: (id, { keepVolumes = false } = {}) =>
-      this.recorded.run('removeNode', [this.nameOf(id)], () => {
+      this.callLog.run('removeNode', [this.getNodeName(id)], () => {
         const node = this.storedNodes.find(id);
         if (node === undefined) return;
         for (const sidecar of this.runningSidecars.values()) if (sidecar.node.id === id) sidecar.exit(137);
@@ -177,19 +180,19 @@ export class FakeEngine implements Engine, Engines {
         this.storedNodes.remove(node);
       }),
     connect: (id, network, address) =>
-      this.onNode('connect', id, [network, address], (node) => {
+      this.runNodeCall('connect', id, [network, address], (node) => {
         this.storedNetworks.need(network);
         this.storedNodes.connect(node, network, address);
       }),
     disconnect: (id, network) =>
-      this.onNode('disconnect', id, [network], (node) => this.storedNodes.disconnect(node, network)),
+      this.runNodeCall('disconnect', id, [network], (node) => this.storedNodes.disconnect(node, network)),
   };
 
   readonly links: EngineLinks = {
     change: async (lab, edit, { signal, onCommand }) => {
       const [line] = await this.links.lines(lab, edit, '');
       if (line === undefined) return this.storedNetworks.links(lab);
-      return this.recorded.run('changeLinks', [lab], () => {
+      return this.callLog.run('changeLinks', [lab], () => {
         alive(signal);
         this.storedNetworks.setLinks(lab, sortedLinks(edit(this.storedNetworks.links(lab))));
         onCommand?.(line, Promise.resolve());
@@ -205,59 +208,59 @@ export class FakeEngine implements Engine, Engines {
 
   readonly sidecars: EngineSidecars = {
     run: ({ node, purpose, command }, signal) =>
-      this.recorded.run('runSidecar', [node.name, ...command], () => {
+      this.callLog.run('runSidecar', [node.name, ...command], () => {
         alive(signal);
-        const own = this.storedNodes.need(node.id);
-        if (own.found.state !== 'running' && own.found.state !== 'paused') throw notRunning(own);
+        const targetNode = this.storedNodes.need(node.id);
+        if (targetNode.found.state !== 'running' && targetNode.found.state !== 'paused') throw notRunning(targetNode);
         const name = `${node.name}-${purpose}-${this.newId().slice(-6)}`;
-        const process = new FakeProcess(own.found, command, { tty: false, signal });
+        const process = new FakeProcess(targetNode.found, command, { tty: false, signal });
         this.runningSidecars.set(name, process);
         signal.addEventListener('abort', () => void process.kill(), { once: true });
         this.onAttach(process);
         return process;
       }),
     list: (lab) =>
-      this.recorded.run('sidecars', [lab], () =>
+      this.callLog.run('sidecars', [lab], () =>
         [...this.runningSidecars].filter(([, one]) => one.node.lab === lab && !one.hasExited).map(([name]) => name),
       ),
-    remove: (name) => this.recorded.run('removeSidecar', [name], () => this.runningSidecars.get(name)?.exit(137)),
+    remove: (name) => this.callLog.run('removeSidecar', [name], () => this.runningSidecars.get(name)?.exit(137)),
   };
 
   readonly volumes: EngineVolumes = {
-    list: (lab) => this.recorded.run('volumes', [lab], () => this.storedVolumes.of(lab)),
+    list: (lab) => this.callLog.run('volumes', [lab], () => this.storedVolumes.of(lab)),
     remove: (name) =>
-      this.recorded.run('removeVolume', [name], () => this.storedVolumes.remove(name, this.storedNodes.all)),
+      this.callLog.run('removeVolume', [name], () => this.storedVolumes.remove(name, this.storedNodes.all)),
   };
 
   readonly snapshots: EngineSnapshots = {
     begin: (snapshot, record) =>
-      this.recorded.run('beginSnapshot', [snapshot.lab, snapshot.name], () =>
+      this.callLog.run('beginSnapshot', [snapshot.lab, snapshot.name], () =>
         this.storedSnapshots.begin(snapshot, record),
       ),
     save: (id, snapshot, signal) =>
-      this.onNode('saveNode', id, [snapshot.name], (node) => {
+      this.runNodeCall('saveNode', id, [snapshot.name], (node) => {
         alive(signal);
         this.storedSnapshots.save(node, snapshot);
       }),
     list: (lab) =>
-      this.recorded.run('listSnapshots', lab === undefined ? [] : [lab], () => this.storedSnapshots.list(lab)),
+      this.callLog.run('listSnapshots', lab === undefined ? [] : [lab], () => this.storedSnapshots.list(lab)),
     remove: (snapshot) =>
-      this.recorded.run('removeSnapshot', [snapshot.lab, snapshot.name], () => this.storedSnapshots.remove(snapshot)),
+      this.callLog.run('removeSnapshot', [snapshot.lab, snapshot.name], () => this.storedSnapshots.remove(snapshot)),
     note: (snapshot, work) => {
-      const words = [snapshot.lab, snapshot.name, work ?? 'ended'];
-      return this.recorded.run('noteSnapshot', words, () => this.storedSnapshots.note(snapshot, work));
+      const args = [snapshot.lab, snapshot.name, work ?? 'ended'];
+      return this.callLog.run('noteSnapshot', args, () => this.storedSnapshots.note(snapshot, work));
     },
   };
 
   exec(id: string, command: readonly string[], options: ExecOptions): Promise<ExecResult> {
-    return this.recorded.run('exec', [this.nameOf(id), ...command], () => {
+    return this.callLog.run('exec', [this.getNodeName(id), ...command], () => {
       const node = this.storedNodes.needRunning(id);
       return playExec({ node: node.found, command, options }, node.life.signal, (exec) => this.onExec(exec));
     });
   }
 
   attach(id: string, command: readonly string[], options: AttachOptions): Promise<Attached> {
-    return this.recorded.run('attach', [this.nameOf(id), ...command], () => {
+    return this.callLog.run('attach', [this.getNodeName(id), ...command], () => {
       const node = this.storedNodes.needRunning(id);
       const process = new FakeProcess(node.found, command, options);
       node.processes.add(process);
@@ -273,7 +276,7 @@ export class FakeEngine implements Engine, Engines {
     files: readonly { readonly path: string; readonly content: string | Uint8Array; readonly mode: number }[],
   ): Promise<void> {
     const paths = files.map(({ path }) => path);
-    return this.onNode('copyInto', id, paths, (node) => {
+    return this.runNodeCall('copyInto', id, paths, (node) => {
       for (const { path, content } of files) node.files.set(path, Buffer.from(content));
     });
   }
@@ -281,16 +284,16 @@ export class FakeEngine implements Engine, Engines {
   copyLargeInto: Engine['copyLargeInto'] = () => Promise.resolve(false);
 
   copyFrom(id: string, path: string): Promise<Uint8Array | null> {
-    return this.onNode('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
+    return this.runNodeCall('copyFrom', id, [path], (node) => node.files.get(path) ?? null);
   }
 
-  async copyEndFrom(id: string, path: string, most: number): ReturnType<Engine['copyEndFrom']> {
-    const all = await this.copyFrom(id, path);
-    return all && { size: all.length, bytes: all.subarray(Math.max(0, all.length - most)) };
+  async copyEndFrom(id: string, path: string, maxBytes: number): ReturnType<Engine['copyEndFrom']> {
+    const content = await this.copyFrom(id, path);
+    return content && { size: content.length, bytes: content.subarray(Math.max(0, content.length - maxBytes)) };
   }
 
   namesIn(id: string, path: string): Promise<readonly string[] | null> {
-    return this.onNode('namesIn', id, [path], (node) => {
+    return this.runNodeCall('namesIn', id, [path], (node) => {
       const below = [...node.files.keys()].filter((file) => file.startsWith(`${path}/`));
       return below.length === 0
         ? null
@@ -299,7 +302,7 @@ export class FakeEngine implements Engine, Engines {
   }
 
   copyFolderFrom(id: string, path: string): Promise<ReadonlyMap<string, Uint8Array> | null> {
-    return this.onNode('copyFolderFrom', id, [path], (node) => {
+    return this.runNodeCall('copyFolderFrom', id, [path], (node) => {
       if (node.files.has(path)) throw new LabError('input/invalid', `${path} is not a folder.`, { field: 'path' });
       const files = [...node.files].filter(([file]) => file.slice(0, file.lastIndexOf('/')) === path);
       return files.length === 0
@@ -309,25 +312,25 @@ export class FakeEngine implements Engine, Engines {
   }
 
   list(lab?: string): Promise<Found> {
-    if (this.recorded.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
-    return this.recorded.run('list', lab === undefined ? [] : [lab], () => {
-      const ours = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
-      const nodes = this.storedNodes.all.map(({ found }) => found).filter(ours);
+    if (this.callLog.away) return Promise.resolve({ nodes: [], networks: [], missing: ['fake: The engine is away.'] });
+    return this.callLog.run('list', lab === undefined ? [] : [lab], () => {
+      const isInScope = (item: { readonly lab: string }) => (lab === undefined ? item.lab !== '' : item.lab === lab);
+      const nodes = this.storedNodes.all.map(({ found }) => found).filter(isInScope);
       nodes.sort((a, b) => compareNames(a.name, b.name));
-      return { nodes, networks: this.storedNetworks.all.filter(ours), missing: [] };
+      return { nodes, networks: this.storedNetworks.all.filter(isInScope), missing: [] };
     });
   }
 
   look(id: string): Promise<FoundNode | null> {
-    return this.recorded.run('look', [this.nameOf(id)], () => this.storedNodes.find(id)?.found ?? null);
+    return this.callLog.run('look', [this.getNodeName(id)], () => this.storedNodes.find(id)?.found ?? null);
   }
 
   events(onEvent: (event: EngineEvent) => void, onEnd: () => void, signal: AbortSignal): Promise<void> {
-    return this.recorded.run('events', [], () => this.sentEvents.follow(onEvent, onEnd, signal));
+    return this.callLog.run('events', [], () => this.sentEvents.follow(onEvent, onEnd, signal));
   }
 
   stats(id: string): Promise<{ readonly cpuPercent: number; readonly memoryMiB: number }> {
-    return this.onNode('stats', id, [], (node) => {
+    return this.runNodeCall('stats', id, [], (node) => {
       if (!runs(node)) throw notRunning(node);
       return this.usage;
     });
@@ -337,16 +340,21 @@ export class FakeEngine implements Engine, Engines {
     this.sentEvents.close();
   }
 
-  private onNode<T>(method: FakeCall, id: string, words: readonly string[], act: (node: FakeNode) => T): Promise<T> {
-    return this.recorded.run(method, [this.nameOf(id), ...words], () => act(this.storedNodes.need(id)));
+  private runNodeCall<T>(
+    method: FakeCall,
+    id: string,
+    args: readonly string[],
+    act: (node: FakeNode) => T,
+  ): Promise<T> {
+    return this.callLog.run(method, [this.getNodeName(id), ...args], () => act(this.storedNodes.need(id)));
   }
 
-  private nameOf(id: string): string {
+  private getNodeName(id: string): string {
     return this.storedNodes.find(id)?.found.name ?? id;
   }
 
   private newId(): string {
-    this.count += 1;
-    return this.idPrefix + this.count.toString(16).padStart(64, '0');
+    this.lastId += 1;
+    return this.idPrefix + this.lastId.toString(16).padStart(64, '0');
   }
 }

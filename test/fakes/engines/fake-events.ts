@@ -1,6 +1,6 @@
 import type { EngineEvent, FoundNode } from '../../../electron/engines/found.ts';
 
-/** The events of a FakeEngine and their subscribers. */
+/** The event stream of a FakeEngine: delivers node and network events to subscribers. */
 export class FakeEvents {
   private readonly listeners = new Set<{ onEvent: (event: EngineEvent) => void; onEnd: () => void }>();
 
@@ -18,9 +18,9 @@ export class FakeEvents {
    */
   send(event: Omit<EngineEvent, 'at' | 'exitCode'>, exitCode: number | null = null): void {
     const listeners = [...this.listeners];
-    const whole = { ...event, at: this.now(), exitCode };
+    const fullEvent = { ...event, at: this.now(), exitCode };
     queueMicrotask(() => {
-      for (const { onEvent } of listeners) onEvent(whole);
+      for (const { onEvent } of listeners) onEvent(fullEvent);
     });
   }
 
@@ -28,7 +28,7 @@ export class FakeEvents {
     this.send({ kind: 'node', action, lab: found.lab, name: found.node, id: found.id }, exitCode);
   }
 
-  /** Ends all subscriptions, because the engine goes away. */
+  /** Ends all subscriptions and notifies the subscribers, as when the engine becomes unreachable. */
   end(): void {
     for (const listener of [...this.listeners]) listener.onEnd();
     this.listeners.clear();

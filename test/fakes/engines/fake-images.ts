@@ -3,7 +3,7 @@ import type { FoundImage } from '../../../electron/engines/found.ts';
 import { LabError } from '../../../shared/errors.ts';
 import { alive, conflict, drain, type FakeNode } from './fake-node.ts';
 
-/** The images of a FakeEngine. */
+/** The image store of a FakeEngine, which records only tags. Images can be built or imported, but every pull fails. */
 export class FakeImages {
   readonly tags = new Set<string>();
 
@@ -20,7 +20,7 @@ export class FakeImages {
   }
 
   remove(tag: string): void {
-    if (this.usersOf(tag).length > 0) throw conflict(`The image ${tag} is in use.`);
+    if (this.listNodesUsing(tag).length > 0) throw conflict(`The image ${tag} is in use.`);
     this.tags.delete(tag);
   }
 
@@ -28,10 +28,10 @@ export class FakeImages {
     return [...this.tags]
       .filter((tag) => tag.startsWith('quorate/'))
       .toSorted((a, b) => a.localeCompare(b, 'en'))
-      .map((tag) => ({ tag, usedBy: this.usersOf(tag) }));
+      .map((tag) => ({ tag, usedBy: this.listNodesUsing(tag) }));
   }
 
-  private usersOf(tag: string): readonly string[] {
+  private listNodesUsing(tag: string): readonly string[] {
     const users = this.nodes().filter(({ spec }) => spec.image === tag);
     return users.map(({ found }) => found.name).toSorted();
   }

@@ -54,23 +54,23 @@ export class FakeNetworks {
     this.events.send({ kind: 'network', action: 'destroy', lab: network.lab, name, id: network.id });
   }
 
-  /** The faults of a lab. */
+  /** Returns the link faults (cuts and impairments) of a lab, across all its networks. */
   links(lab: string): readonly LabLink[] {
     return linksFound({ networks: this.all.filter((network) => network.lab === lab) });
   }
 
-  /** Replaces the faults of a lab. */
-  setLinks(lab: string, all: readonly LabLink[]): void {
+  /** Replaces the link faults of a lab, and sends an event for each network whose faults change. */
+  setLinks(lab: string, labLinks: readonly LabLink[]): void {
     for (const { links: before = [], ...network } of this.all.filter((one) => one.lab === lab)) {
       const { name, id, labels } = network;
-      const links = linksIn(all, labels[label.role] ?? '');
+      const links = linksIn(labLinks, labels[label.role] ?? '');
       if (JSON.stringify(links) === JSON.stringify(before)) continue;
       this.networks.set(name, links.length === 0 ? network : { ...network, links });
       this.events.send({ kind: 'network', action: 'links', lab, name, id });
     }
   }
 
-  /** @throws LabError 'engine/not-found' */
+  /** Checks that the network exists. @throws LabError 'engine/not-found' */
   need(name: string): void {
     if (!this.networks.has(name)) throw new LabError('engine/not-found', `network ${name} not found`);
   }

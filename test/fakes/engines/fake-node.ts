@@ -4,17 +4,20 @@ import type { NodeSpec } from '../../../electron/engines/specs.ts';
 import { label } from '../../../electron/engines/labels.ts';
 import type { FakeProcess } from './fake-process.ts';
 
-/** A node of a FakeEngine. */
+/**
+ * The state of one node of a FakeEngine. `found` is the node as the engine lists it, and `files` is its file system, by
+ * path.
+ */
 export interface FakeNode {
   found: FoundNode;
   readonly spec: NodeSpec;
   readonly files: Map<string, Uint8Array>;
   readonly processes: Set<FakeProcess>;
-  /** Fires when the node ends. */
+  /** Aborted when the node stops, which kills its commands. */
   life: AbortController;
 }
 
-/** A new node, as the engine lists it. */
+/** Builds the listing entry of a node that was created from `spec` at the time `at`. */
 export function newFound(spec: NodeSpec, id: string, at: number): FoundNode {
   const addresses = Object.fromEntries(spec.networks.map(({ name, address }) => [name, address]));
   return {
@@ -40,33 +43,33 @@ export function newFound(spec: NodeSpec, id: string, at: number): FoundNode {
   };
 }
 
-/** Whether the node is running or paused. */
+/** Returns whether the node is running or paused. */
 export function runs(node: FakeNode): boolean {
   return node.found.state === 'running' || node.found.state === 'paused';
 }
 
-/** @throws LabError 'cancelled' once the signal has fired */
+/** Checks that the signal has not fired. @throws LabError 'cancelled' once it has */
 export function alive(signal: AbortSignal): void {
   if (signal.aborted) throw cancelled();
 }
 
-/** Reads a stream to its end. @throws LabError 'cancelled' */
+/** Reads a stream to its end and discards the data. @throws LabError 'cancelled' */
 export async function drain(stream: NodeJS.ReadableStream, signal: AbortSignal): Promise<void> {
   const chunks = stream[Symbol.asyncIterator]();
   while ((await chunks.next()).done !== true) alive(signal);
 }
 
-/** The error of a cancelled call. */
+/** Creates the error of a cancelled call. */
 export function cancelled(): LabError {
   return new LabError('cancelled', 'Cancelled.');
 }
 
-/** The error for a name that is in use. */
+/** Creates the error for a name or resource that is in use. */
 export function conflict(detail: string): LabError {
   return new LabError('engine/conflict', detail);
 }
 
-/** The error of a command on a stopped or paused node. */
+/** Creates the error of a command on a stopped or paused node. */
 export function notRunning(node: FakeNode): LabError {
   const state = node.found.state === 'paused' ? 'paused' : 'not running';
   return new LabError('node/not-running', `The node is ${state}.`);

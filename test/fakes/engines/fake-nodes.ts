@@ -22,28 +22,34 @@ export class FakeNodes {
     return this.nodes.get(id);
   }
 
-  /** Finds a node by its ID or name. @throws LabError 'engine/not-found' */
+  /** Returns the node with this ID or name. @throws LabError 'engine/not-found' */
   need(id: string): FakeNode {
     const node = this.nodes.get(id) ?? this.all.find(({ found }) => found.name === id);
     if (node === undefined) throw new LabError('engine/not-found', `No such container: ${id}`);
     return node;
   }
 
-  /** @throws LabError 'engine/not-found' | 'node/not-running' */
+  /**
+   * Returns the node with this ID or name, which must be running.
+   * @throws LabError 'engine/not-found' | 'node/not-running'
+   */
   needRunning(id: string): FakeNode {
     const node = this.need(id);
     if (node.found.state !== 'running') throw notRunning(node);
     return node;
   }
 
-  /** @param files the files in the volumes it takes over */
+  /**
+   * Creates a node without starting it.
+   * @param files its initial files, from a snapshot or from volumes that it takes over
+   */
   create(spec: NodeSpec, id: string, files: Map<string, Uint8Array>): void {
     const found = newFound(spec, id, this.now());
     this.nodes.set(id, { found, spec, files, processes: new Set(), life: new AbortController() });
     this.events.sendNode(found, 'create');
   }
 
-  /** @throws LabError 'engine/conflict' */
+  /** Checks that no node has this name. @throws LabError 'engine/conflict' */
   refuseTaken(name: string): void {
     if (this.all.some(({ found }) => found.name === name)) throw conflict(`The name ${name} is in use.`);
   }
@@ -51,7 +57,7 @@ export class FakeNodes {
   start(node: FakeNode): void {
     if (runs(node)) return;
     node.life = new AbortController();
-    this.become(node, { state: 'running', since: this.now(), exitCode: null });
+    this.update(node, { state: 'running', since: this.now(), exitCode: null });
     node.found.attached.forEach(() => this.events.sendNode(node.found, 'connect'));
     this.events.sendNode(node.found, 'start');
   }
@@ -72,14 +78,14 @@ export class FakeNodes {
   pause(node: FakeNode): void {
     if (node.found.state === 'paused') return;
     if (!runs(node)) throw notRunning(node);
-    this.become(node, { state: 'paused', since: null });
+    this.update(node, { state: 'paused', since: null });
     this.events.sendNode(node.found, 'pause');
   }
 
   unpause(node: FakeNode): void {
     if (node.found.state === 'running') return;
     if (!runs(node)) throw notRunning(node);
-    this.become(node, { state: 'running', since: this.now() });
+    this.update(node, { state: 'running', since: this.now() });
     this.events.sendNode(node.found, 'unpause');
   }
 
@@ -92,26 +98,26 @@ export class FakeNodes {
   connect(node: FakeNode, network: string, address: string): void {
     if (node.found.attached.some((end) => end.network === network)) return;
     const attached = [...node.found.attached, { network, address }];
-    this.become(node, { attached: attached.sort((a, b) => a.network.localeCompare(b.network)) });
+    this.update(node, { attached: attached.sort((a, b) => a.network.localeCompare(b.network)) });
     if (runs(node)) this.events.sendNode(node.found, 'connect');
   }
 
   disconnect(node: FakeNode, network: string): void {
     if (!node.found.attached.some((end) => end.network === network)) return;
-    this.become(node, { attached: node.found.attached.filter((end) => end.network !== network) });
+    this.update(node, { attached: node.found.attached.filter((end) => end.network !== network) });
     if (runs(node)) this.events.sendNode(node.found, 'disconnect');
   }
 
-  /** Ends a node with all its commands. */
+  /** Marks a node as stopped with this exit code, and kills all its commands. */
   end(node: FakeNode, exitCode: number): void {
-    this.become(node, { state: 'stopped', since: this.now(), exitCode });
+    this.update(node, { state: 'stopped', since: this.now(), exitCode });
     node.life.abort();
     for (const process of node.processes) process.exit(null);
     this.events.sendNode(node.found, 'die', exitCode);
     node.found.attached.forEach(() => this.events.sendNode(node.found, 'disconnect'));
   }
 
-  private become(node: FakeNode, change: Partial<FoundNode>): void {
+  private update(node: FakeNode, change: Partial<FoundNode>): void {
     node.found = { ...node.found, ...change };
   }
 }

@@ -6,23 +6,27 @@ export interface FakeProgram {
   readonly node: FoundNode;
   readonly command: readonly string[];
   readonly options: AttachOptions;
-  /** Called with each piece of input. */
+  /** Registers a listener for each chunk of the command's stdin. */
   onInput(listener: (bytes: Uint8Array) => void): void;
   onInputEnd(listener: () => void): void;
   onResize(listener: (cols: number, rows: number) => void): void;
   print(bytes: Uint8Array | string): void;
   printError(bytes: Uint8Array | string): void;
-  /** Ends the command. Its later output is ignored. */
+  /** Makes the command exit. Later output is ignored. */
   exit(code: number | null): void;
 }
 
 /**
- * Both sides of a command in a FakeEngine. Like a socket, it keeps the output while it is paused and until
- * there is a listener.
+ * An attached command in a FakeEngine. It implements both the caller's side (`Attached`) and the node's side
+ * (`FakeProgram`). Like a socket, it buffers output while it is paused and until there is a listener.
  */
 export class FakeProcess implements Attached, FakeProgram {
-  private readonly held: { readonly stream: 'data' | 'error'; readonly bytes: Uint8Array }[] = [];
-  private readonly listeners = { data: [] as Listen[], error: [] as Listen[], input: [] as Listen[] };
+  private readonly bufferedOutput: { readonly stream: 'data' | 'error'; readonly bytes: Uint8Array }[] = [];
+  private readonly listeners = {
+    data: [] as BytesListener[],
+    error: [] as BytesListener[],
+    input: [] as BytesListener[],
+  };
   private readonly endListeners: ((exitCode: number | null) => void)[] = [];
   private readonly inputEndListeners: (() => void)[] = [];
   private readonly resizeListeners: ((cols: number, rows: number) => void)[] = [];
@@ -50,12 +54,12 @@ export class FakeProcess implements Attached, FakeProgram {
     if (this.exited === null) for (const listener of this.inputEndListeners) listener();
   }
 
-  onData(listener: Listen): void {
+  onData(listener: BytesListener): void {
     this.listeners.data.push(listener);
     this.flush();
   }
 
-  onError(listener: Listen): void {
+  onError(listener: BytesListener): void {
     this.listeners.error.push(listener);
     this.flush();
   }
@@ -86,7 +90,7 @@ export class FakeProcess implements Attached, FakeProgram {
     return Promise.resolve();
   }
 
-  onInput(listener: Listen): void {
+  onInput(listener: BytesListener): void {
     this.listeners.input.push(listener);
   }
 
@@ -99,11 +103,11 @@ export class FakeProcess implements Attached, FakeProgram {
   }
 
   print(bytes: Uint8Array | string): void {
-    this.put('data', bytes);
+    this.enqueueOutput('data', bytes);
   }
 
   printError(bytes: Uint8Array | string): void {
-    this.put(this.options.tty ? 'data' : 'error', bytes);
+    this.enqueueOutput(this.options.tty ? 'data' : 'error', bytes);
   }
 
   exit(code: number | null): void {
@@ -111,25 +115,25 @@ export class FakeProcess implements Attached, FakeProgram {
     this.flush();
   }
 
-  private put(stream: 'data' | 'error', bytes: Uint8Array | string): void {
+  private enqueueOutput(stream: 'data' | 'error', bytes: Uint8Array | string): void {
     if (this.exited !== null) return;
-    this.held.push({ stream, bytes: typeof bytes === 'string' ? Buffer.from(bytes) : bytes });
+    this.bufferedOutput.push({ stream, bytes: typeof bytes === 'string' ? Buffer.from(bytes) : bytes });
     this.flush();
   }
 
   private flush(): void {
-    // Asynchronously, like a real stream.
+    // Deliver asynchronously, like a real stream. The exit is reported only after all buffered output.
     queueMicrotask(() => {
       const hasListeners = this.listeners.data.length + this.listeners.error.length + this.endListeners.length > 0;
-      while (hasListeners && !this.isPaused && this.held.length > 0) {
-        const next = this.held.shift();
+      while (hasListeners && !this.isPaused && this.bufferedOutput.length > 0) {
+        const next = this.bufferedOutput.shift();
         if (next !== undefined) for (const listener of this.listeners[next.stream]) listener(next.bytes);
       }
-      if (this.exited === null || this.hasReportedEnd || this.isPaused || this.held.length > 0) return;
+      if (this.exited === null || this.hasReportedEnd || this.isPaused || this.bufferedOutput.length > 0) return;
       this.hasReportedEnd = true;
       for (const listener of this.endListeners.splice(0)) listener(this.exited.code);
     });
   }
 }
 
-type Listen = (bytes: Uint8Array) => void;
+type BytesListener = (bytes: Uint8Array) => void;

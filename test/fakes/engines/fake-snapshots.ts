@@ -5,30 +5,33 @@ import { conflict, type FakeNode } from './fake-node.ts';
 
 type Files = ReadonlyMap<string, Uint8Array>;
 
-interface Kept extends SnapshotId {
+interface StoredSnapshot extends SnapshotId {
   readonly record: string;
   /** Files of each saved node, by its short name. */
   readonly disks: Map<string, Files>;
 }
 
-/** The snapshots of a FakeEngine. */
+/**
+ * The snapshot store of a FakeEngine. Holds a copy of each saved node's files, and for each lab the snapshot operation
+ * in progress.
+ */
 export class FakeSnapshots {
-  private readonly kept = new Map<string, Kept>();
+  private readonly snapshots = new Map<string, StoredSnapshot>();
   private readonly underWay = new Map<string, { readonly name: string; readonly work: SnapshotWork }>();
 
   begin({ lab, name }: SnapshotId, record: string): void {
     const key = `${lab} ${name}`;
-    if (this.kept.has(key)) throw conflict(`${lab} has a snapshot named ${name}.`);
-    this.kept.set(key, { lab, name, record, disks: new Map() });
+    if (this.snapshots.has(key)) throw conflict(`${lab} has a snapshot named ${name}.`);
+    this.snapshots.set(key, { lab, name, record, disks: new Map() });
   }
 
   save({ spec, files }: FakeNode, { lab, name }: SnapshotId): void {
-    this.kept.get(`${lab} ${name}`)?.disks.set(spec.node, new Map(files));
+    this.snapshots.get(`${lab} ${name}`)?.disks.set(spec.node, new Map(files));
   }
 
   list(lab?: string): readonly FoundSnapshot[] {
-    const ours = [...this.kept.values()].filter((one) => lab === undefined || one.lab === lab);
-    return ours.map(({ disks, ...rest }) => ({
+    const matching = [...this.snapshots.values()].filter((one) => lab === undefined || one.lab === lab);
+    return matching.map(({ disks, ...rest }) => ({
       ...rest,
       saved: [...disks].map(([node, files]) => ({
         node,
@@ -39,7 +42,7 @@ export class FakeSnapshots {
   }
 
   remove({ lab, name }: SnapshotId): void {
-    this.kept.delete(`${lab} ${name}`);
+    this.snapshots.delete(`${lab} ${name}`);
   }
 
   note({ lab, name }: SnapshotId, work: SnapshotWork | null): void {
@@ -48,12 +51,12 @@ export class FakeSnapshots {
   }
 
   /**
-   * The files of a node that is created from a snapshot.
+   * Returns the saved files for a node that is created from a snapshot, and no files for any other node.
    * @throws LabError 'image/unavailable' if the node was not saved
    */
   filesFor({ lab, node, snapshot }: NodeSpec): Files {
     if (snapshot === undefined) return new Map();
-    const files = this.kept.get(`${lab} ${snapshot}`)?.disks.get(node);
+    const files = this.snapshots.get(`${lab} ${snapshot}`)?.disks.get(node);
     if (files === undefined) throw new LabError('image/unavailable', `The snapshot ${snapshot} does not have ${node}.`);
     return files;
   }

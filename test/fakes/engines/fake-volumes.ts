@@ -5,9 +5,9 @@ import { conflict, type FakeNode } from './fake-node.ts';
 interface Volume {
   readonly lab: string;
   readonly node: string;
-  /** Labels of the container it was created with. */
+  /** The labels of the container that the volume was created with. */
   readonly labels: Readonly<Record<string, string>>;
-  /** The files it had when its container was removed. */
+  /** The files that the volume held when its container was removed. */
   readonly files: ReadonlyMap<string, Uint8Array>;
 }
 
@@ -16,8 +16,8 @@ export class FakeVolumes {
   private readonly volumes = new Map<string, Volume>();
 
   /**
-   * Creates the volumes of a new node, or takes over existing ones.
-   * @returns the files in these, and the labels that the node gets from them
+   * Creates the volumes of a new node, or reuses existing ones if the spec has `takesOver`.
+   * @returns the files in the reused volumes, and the labels that the node inherits from them
    */
   make({ lab, node, labels, volumes = [], takesOver }: NodeSpec): {
     readonly files: Map<string, Uint8Array>;

@@ -4,22 +4,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeEngine } from './fake-engine.ts';
 
-/** A node whose attached programs really run, on this machine. */
+/** A node of a FakeEngine whose attached commands run as real processes on this machine. */
 export interface LocalNode {
   readonly engine: FakeEngine;
   readonly id: string;
-  /** For the files and sockets of a test. */
+  /** A temporary folder for the test's files and sockets. */
   readonly folder: string;
-  /** Programs that were started, and those that still run. */
+  /** How many programs were started, and how many are still running. */
   readonly programs: { started: number; running: number };
-  /** Kills the last program, as if its node had died. */
+  /** Kills the most recently started program, as if its node had died. */
   killProgram(): void;
-  /** Sends a signal to the last program. */
+  /** Sends a signal to the most recently started program. */
   signalProgram(signal: NodeJS.Signals): void;
-  /** Removes the folder. */
+  /** Removes the temporary folder. */
   remove(): void;
 }
 
+/** Creates and starts a {@link LocalNode}, so that programs meant for nodes can be tested without a container. */
 export async function localNode(): Promise<LocalNode> {
   const engine = new FakeEngine();
   engine.imageTags.add('i');
@@ -27,10 +28,10 @@ export async function localNode(): Promise<LocalNode> {
   const programs = { started: 0, running: 0 };
   let kill: (signal: NodeJS.Signals) => void = () => {};
   engine.onAttach = (program) => {
-    const [command = '', ...words] = program.command;
-    const child = spawn(command, words, { env: { ...process.env, ...program.options.environment } });
+    const [command = '', ...args] = program.command;
+    const child = spawn(command, args, { env: { ...process.env, ...program.options.environment } });
     kill = (signal) => void child.kill(signal);
-    // A program can end without reading its input.
+    // A program can exit without reading its input, so ignore write errors.
     child.stdin.on('error', () => undefined);
     programs.started++;
     programs.running++;

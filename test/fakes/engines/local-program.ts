@@ -1,14 +1,18 @@
 import { spawn } from 'node:child_process';
 import { Duplex } from 'node:stream';
 
-/** A program on this machine that replaces one in a node. */
+/** A process on this machine that stands in for a program in a node. */
 export interface LocalProgram {
-  /** Its input, and its output with the frames of an engine (`commands/demux.ts`). */
+  /**
+   * Writes go to the process's stdin. Reads return its stdout in the engine's multiplexed framing
+   * (`commands/demux.ts`).
+   */
   readonly stream: Duplex;
-  /** Its exit code. Null if a signal ended it. */
+  /** The exit code, or null if a signal killed the process. */
   readonly exited: Promise<number | null>;
 }
 
+/** Spawns a command on this machine, with a stream like that of a command attached through Docker's API. */
 export function startLocally([program = '', ...args]: readonly string[]): LocalProgram {
   const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const { stdin, stdout } = child;

@@ -5,48 +5,64 @@ import { makeCertificate } from '../../../electron/engines/incus/certificate.ts'
 import type { Remote } from '../../../electron/engines/incus/remotes.ts';
 import { fingerprintOf } from '../../../electron/engines/incus/trust.ts';
 
-/** What a test answers a request with: the metadata, an error as Incus writes it, or nothing at all. */
+/**
+ * A test's scripted response to a request: the metadata, an error in Incus's format, or `silence` for no response at
+ * all.
+ */
 export type IncusReply =
   | { readonly metadata: unknown }
   | { readonly error: string; readonly status: number }
   | 'silence';
 
+/** A request that {@link ScriptedIncus} has received. */
 export interface IncusRequest {
-  /** E.g. `GET /1.0/instances`. */
+  /** The method and path, e.g. `GET /1.0/instances`. */
   readonly line: string;
   readonly query: URLSearchParams;
   readonly body: unknown;
 }
 
-/** A server that speaks TLS and answers as Incus does. Tests script the answers. */
+/**
+ * A local HTTPS server that imitates the Incus REST API. It records the requests, and tests script the responses by
+ * setting `answer`.
+ */
 export class ScriptedIncus {
   readonly requests: IncusRequest[] = [];
   answer: (request: IncusRequest) => IncusReply = () => ({ metadata: null });
 
   private constructor(
     private readonly server: Server,
-    /** As `quorate remote add` stores it. */
+    /** The remote that points to this server, as `quorate remote add` would store it. */
     readonly remote: Remote,
   ) {}
 
   static async open(): Promise<ScriptedIncus> {
-    const own = makeCertificate('cluster');
-    const server = createServer({ cert: own.certificate, key: own.key, requestCert: true, rejectUnauthorized: false });
+    const serverCertificate = makeCertificate('cluster');
+    const server = createServer({
+      cert: serverCertificate.certificate,
+      key: serverCertificate.key,
+      requestCert: true,
+      rejectUnauthorized: false,
+    });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const addresses = [`127.0.0.1:${(server.address() as AddressInfo).port}`];
     const scripted = new ScriptedIncus(server, {
       name: 'test',
       project: 'anna',
       addresses,
-      fingerprint: fingerprintOf(own),
+      fingerprint: fingerprintOf(serverCertificate),
       ...makeCertificate('client'),
     });
     server.on('request', (request, response) => {
       void text(request).then((sent) => {
         const url = new URL(request.url ?? '', 'https://incus');
-        const asked = { line: `${request.method} ${url.pathname}`, query: url.searchParams, body: parse(sent) };
-        scripted.requests.push(asked);
-        const reply = scripted.answer(asked);
+        const received = {
+          line: `${request.method} ${url.pathname}`,
+          query: url.searchParams,
+          body: parseJsonOrText(sent),
+        };
+        scripted.requests.push(received);
+        const reply = scripted.answer(received);
         if (reply === 'silence') return;
         const isError = 'error' in reply;
         response.statusCode = isError ? reply.status : 200;
@@ -61,7 +77,7 @@ export class ScriptedIncus {
     return scripted;
   }
 
-  /** Lines of all requests so far. */
+  /** The method and path of every request so far. */
   get lines(): readonly string[] {
     return this.requests.map(({ line }) => line);
   }
@@ -72,7 +88,7 @@ export class ScriptedIncus {
   }
 }
 
-function parse(sent: string): unknown {
+function parseJsonOrText(sent: string): unknown {
   try {
     return JSON.parse(sent);
   } catch {

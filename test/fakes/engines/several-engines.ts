@@ -3,14 +3,20 @@ import type { Detected } from '../../../electron/engines/target.ts';
 
 const { signal } = new AbortController();
 
-/** An engine with the image `i`. @param name for its ids and its command */
+/**
+ * Creates a fake engine that has the image `i`, for tests with several engines.
+ * @param name the prefix of its ids, and the name of its CLI
+ */
 export function runningEngine(name: string): FakeEngine {
   const engine = new FakeEngine({ cli: name }, Date.now, name);
   engine.imageTags.add('i');
   return engine;
 }
 
-/** A search that finds this engine if it responds. @param others what responds as well */
+/**
+ * Returns the result that engine detection would give for this engine. It includes the engine only if that is ready.
+ * @param others the other engines that detection found
+ */
 export async function found(engine: FakeEngine, name: string, others: readonly Detected[] = []): Promise<Detected> {
   const health = await engine.health();
   const isReady = health.state === 'ready';
@@ -22,7 +28,7 @@ export async function found(engine: FakeEngine, name: string, others: readonly D
   };
 }
 
-/** A lab with one running node. Returns its id. */
+/** Creates a lab with one network and one running node, and returns the node's id. */
 export async function addNode(engine: FakeEngine, lab: string): Promise<string> {
   const common = { lab, labels: {} };
   const subnet = `10.9.${(await engine.networks.subnets()).length}.0/24`;

@@ -1,7 +1,10 @@
 import type { ExperimentReport } from '../../../shared/model/experiment.ts';
 
-/** The report of ten seconds in which one of two writes was lost, changed by `facts`. */
-export function report(facts: Partial<ExperimentReport> = {}): ExperimentReport {
+/**
+ * Builds a sample report of a ten-second experiment in which one of two acknowledged writes was lost. `overrides`
+ * replaces its fields.
+ */
+export function report(overrides: Partial<ExperimentReport> = {}): ExperimentReport {
   const counts = { acknowledged: 2, refused: 0, unknown: 0, lost: 1 };
   const reads = { reads: 3, failedReads: 0, staleReads: 1, maxAge: 2500 };
   return {
@@ -33,6 +36,6 @@ export function report(facts: Partial<ExperimentReport> = {}): ExperimentReport 
     stale: [{ node: 'node-1', ms: 7500, age: 2500 }],
     left: [],
     history: [],
-    ...facts,
+    ...overrides,
   };
 }

@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { CONTROL_SOCKET, type ApiHandlers, type Endpoint } from '../../../resources/images/microovn/src/api.ts';
 import { DaemonError } from '../../../resources/images/microovn/src/cli/command-error.ts';
 
-/** A fake daemon: an HTTP server on its own control socket. The test defines its responses. */
+/**
+ * A fake MicroOVN daemon: an HTTP server on a control socket in a temporary state directory. The test defines its
+ * responses.
+ */
 export interface FakeDaemon {
   readonly stateDir: string;
   /** All requests so far, e.g. `PUT /1.0/service/switch?target=node-2`, followed by the JSON body if there is one. */
@@ -18,7 +21,7 @@ export async function startFakeDaemon(handlers: Partial<ApiHandlers>): Promise<F
   const stateDir = await mkdtemp(join(tmpdir(), 'fake-microovn-'));
   const requests: string[] = [];
   const server = createServer((request, response) => {
-    void answer(handlers, requests, request, response);
+    void handleRequest(handlers, requests, request, response);
   });
   await new Promise<void>((resolve) => server.listen(join(stateDir, CONTROL_SOCKET), resolve));
   return {
@@ -31,7 +34,7 @@ export async function startFakeDaemon(handlers: Partial<ApiHandlers>): Promise<F
   };
 }
 
-async function answer(
+async function handleRequest(
   handlers: Partial<ApiHandlers>,
   requests: string[],
   request: IncomingMessage,
@@ -45,7 +48,7 @@ async function answer(
   };
   const url = new URL(request.url ?? '/', 'http://control.socket');
   for (const [endpoint, handler] of Object.entries(handlers)) {
-    const params = match(endpoint as Endpoint, request.method ?? '', url.pathname);
+    const params = matchEndpoint(endpoint as Endpoint, request.method ?? '', url.pathname);
     if (params === null) continue;
     const input = { params, query: Object.fromEntries(url.searchParams), body: text === '' ? null : JSON.parse(text) };
     try {
@@ -59,10 +62,12 @@ async function answer(
   send(404, { error: 'not found', code: 404 });
 }
 
-function match(endpoint: Endpoint, method: string, path: string): Record<string, string> | null {
-  const [wanted, template = ''] = endpoint.split(' ');
+function matchEndpoint(endpoint: Endpoint, method: string, path: string): Record<string, string> | null {
+  const [endpointMethod, template = ''] = endpoint.split(' ');
   const pattern = new RegExp(`^${template.replace(/:(\w+)/g, '(?<$1>[^/]+)')}$`);
-  const found = wanted === method ? pattern.exec(path) : null;
-  if (found === null) return null;
-  return Object.fromEntries(Object.entries(found.groups ?? {}).map(([key, value]) => [key, decodeURIComponent(value)]));
+  const matched = endpointMethod === method ? pattern.exec(path) : null;
+  if (matched === null) return null;
+  return Object.fromEntries(
+    Object.entries(matched.groups ?? {}).map(([key, value]) => [key, decodeURIComponent(value)]),
+  );
 }

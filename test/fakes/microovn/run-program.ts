@@ -1,7 +1,7 @@
 import { dispatch } from '../../../resources/images/microovn/src/cli/dispatch.ts';
 import { program } from '../../../resources/images/microovn/src/cli/program.ts';
 
-/** The result of running the program. */
+/** The exit code and output of one `microovn` command. */
 export interface Ran {
   readonly code: number;
   readonly stdout: string;
@@ -16,10 +16,10 @@ export interface RunOptions {
 }
 
 /** Runs `microovn` in this process, on a host `node-1` with the address 172.30.0.11, at noon of 2026-11-20. */
-export async function runProgram(words: readonly string[], options: RunOptions = {}): Promise<Ran> {
+export async function runProgram(args: readonly string[], options: RunOptions = {}): Promise<Ran> {
   const lines = [...(options.stdin ?? [])];
   let [stdout, stderr] = ['', ''];
-  const code = await dispatch(program, words, {
+  const code = await dispatch(program, args, {
     out: (text) => void (stdout += text),
     err: (text) => void (stderr += text),
     readLine: async () => lines.shift() ?? null,

@@ -1,6 +1,9 @@
 import { Lasting, type Lasts } from '../../../electron/core/observers/lasting.ts';
 
-/** The result of a check after nothing has changed for this many milliseconds. */
+/**
+ * Evaluates a debounced check twice, `ms` milliseconds apart, and returns the second result: what the check reports
+ * once its conditions have persisted that long.
+ */
 export function afterLasting<T>(ms: number, check: (lasts: Lasts) => T): T {
   const lasting = new Lasting();
   lasting.round(0, check);

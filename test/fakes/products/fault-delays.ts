@@ -1,6 +1,9 @@
 import { FaultDelays, type IsDue } from '../../../electron/products/ovn/observe/daemons/delays.ts';
 
-/** The delays of a lab whose sources answered at once. A test gives the time of each round. */
+/**
+ * Wraps `FaultDelays`, which debounces fault reports, in a manual clock, for a lab whose sources have all responded
+ * since `openedAt`. The test passes the time of each evaluation to `round`.
+ */
 export function delaysSince(openedAt: number) {
   let now = openedAt;
   const delays = new FaultDelays({ now: () => now, settledFor: () => now - openedAt, changed: () => {} });
@@ -8,7 +11,7 @@ export function delaysSince(openedAt: number) {
     round<T>(at: number, check: (isDue: IsDue) => T): T {
       now = at;
       const result = delays.round(check);
-      // Ends the timer for the next round.
+      // Cancel the timer that would trigger the next round.
       delays.close();
       return result;
     },

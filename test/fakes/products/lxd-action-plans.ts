@@ -15,14 +15,14 @@ import { upgradeAction } from '../../../electron/core/recipes/upgrade.ts';
 import { versionsOf } from '../../../electron/products/lxd/actions/upgrade.ts';
 import { lxdActions } from '../../../electron/products/lxd/actions/index.ts';
 
-/** How a node of the lab is: what it is in the database, or that it is dead. */
+/** The dqlite role of a node in a sample LXD lab, or `dead` for a voter whose node is stopped. */
 export type NodeRole = 'leader' | 'voter' | 'standby' | 'spare' | 'dead';
 
 const domains: Readonly<Record<string, string>> = { 'node-2': 'rack-2', 'node-4': 'rack-2' };
-/** Raft address of a node by its number. */
+/** Returns the Raft address of the node with this number. */
 export const address = (number: number) => `172.28.31.${10 + number}:8443`;
 
-/** A lab whose nodes are so, in the order of their numbers. */
+/** Builds the view of an LXD lab whose nodes have these roles, starting with node-1. */
 export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView[] | null = []): LabView {
   const votes = (role: NodeRole) => role === 'leader' || role === 'voter' || role === 'dead';
   const leader = roles.indexOf('leader');
@@ -68,7 +68,10 @@ export function viewOf(roles: readonly NodeRole[], entities: readonly EntityView
   } as unknown as LabView;
 }
 
-/** What differs from a healthy lab of three on which an action is started with its defaults. */
+/**
+ * The inputs of an LXD action's plan that a test overrides. The default is a healthy three-node lab and the action's
+ * default settings.
+ */
 export interface Given {
   readonly roles?: readonly NodeRole[];
   readonly node?: string;
@@ -79,52 +82,61 @@ export interface Given {
   readonly upgraded?: readonly string[];
 }
 
-/** A healthy lab. */
+/** The roles in a healthy three-node lab. */
 export const three: readonly NodeRole[] = ['leader', 'voter', 'voter'];
 
-/** @throws when there is no such action */
+/** Returns the LXD or Incus action with this id. @throws if there is no such action */
 export function actionOf(id: string, dialect: Dialect = lxdDialect): RecipeAction {
   const action = [...lxdActions(dialect), upgradeAction(versionsOf(dialect))].find(({ info }) => info.id === id);
   if (action === undefined) throw new Error(`No action ${id}`);
   return action;
 }
 
-/** The plan of an action, checked first as a lab file is. @throws LabError as the action does */
-export function plan(id: string, given: Given = {}): readonly Step[] {
-  const action = actionOf(id, given.dialect);
-  const roles = given.roles ?? three;
+/**
+ * Validates an action's settings, as for a lab file, and returns its plan.
+ * @throws LabError if the action rejects the request
+ */
+export function plan(id: string, overrides: Given = {}): readonly Step[] {
+  const action = actionOf(id, overrides.dialect);
+  const roles = overrides.roles ?? three;
   const nodes = roles.map((role, i) => {
     const state = role === 'dead' ? 'stopped' : 'running';
     const labels = { 'io.quorate.volumes': `["a-node-${i + 1}-data"]` };
     return { node: `node-${i + 1}`, name: `a-node-${i + 1}`, id: `${i}`, state, labels } as unknown as FoundNode;
   });
   const settings = Object.fromEntries(action.info.parameters.map(({ key, default: value }) => [key, value]));
-  const { kind } = given.dialect ?? lxdDialect;
+  const { kind } = overrides.dialect ?? lxdDialect;
   const lab: ActionRequest = {
-    request: { name: 'a', recipe: kind, nodes: 3, memoryMiB: 256, settings: { instances: given.instances === true } },
+    request: {
+      name: 'a',
+      recipe: kind,
+      nodes: 3,
+      memoryMiB: 256,
+      settings: { instances: overrides.instances === true },
+    },
     subnets: { mgmt: '172.28.31' },
     image: `quorate/${kind}:1`,
     nextImage: `quorate/${kind}-next:1`,
     found: { nodes, networks: [], missing: [] },
-    view: given.view ?? viewOf(roles),
-    ...(given.upgraded === undefined ? {} : { upgraded: given.upgraded }),
-    node: given.node ?? null,
-    settings: { ...settings, ...given.set },
+    view: overrides.view ?? viewOf(roles),
+    ...(overrides.upgraded === undefined ? {} : { upgraded: overrides.upgraded }),
+    node: overrides.node ?? null,
+    settings: { ...settings, ...overrides.set },
   };
   action.check?.(lab);
   return action.plan(lab);
 }
 
-/** Lines a user would type, with where. */
+/** Lists the command lines of these steps, each prefixed with where it runs, e.g. `node-1: lxc list`. */
 export const lines = (steps: readonly Step[]) =>
   steps.flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
-/** The lines of a plan. */
-export const typed = (id: string, given: Given = {}) => lines(plan(id, given));
+/** Plans an action and returns its command lines. */
+export const typed = (id: string, overrides: Given = {}) => lines(plan(id, overrides));
 
-/** Why there is no plan. */
-export function refusal(id: string, given: Given = {}): LabError {
+/** Returns the error with which an action refuses to be planned. Throws if it is planned successfully. */
+export function refusal(id: string, overrides: Given = {}): LabError {
   try {
-    plan(id, given);
+    plan(id, overrides);
   } catch (error) {
     if (error instanceof LabError) return error;
     throw error;
@@ -132,7 +144,7 @@ export function refusal(id: string, given: Given = {}): LabError {
   throw new Error('was planned');
 }
 
-/** The first step that waits for the lab. */
+/** Returns the first `wait` step of a plan. Throws if there is none. */
 export function waitOf(steps: readonly Step[]): StepOf<'wait'> {
   const wait = steps.find((step): step is StepOf<'wait'> => step.kind === 'wait');
   if (wait === undefined) throw new Error('waits for nothing');

@@ -2,15 +2,16 @@ import type { Evidence, MemberEvidence } from '../../../electron/products/lxd/ob
 import type { LogLine } from '../../../shared/model/logs.ts';
 
 const now = Date.parse('2026-12-26T10:00:00Z');
-const all = ['f1', 'f2', 'f3'];
+const fingerprints = ['f1', 'f2', 'f3'];
 
 /**
- * Three healthy members, whose certificates have the fingerprints `f1` to `f3`.
- * @param members what differs, by number
+ * Builds the diagnostic evidence of a healthy three-member LXD cluster whose certificates have the fingerprints `f1` to
+ * `f3`.
+ * @param members overrides for single members, by node number
  */
 export function evidenceOf(
   members: Readonly<Record<number, Partial<MemberEvidence>>> = {},
-  more: Partial<Evidence> = {},
+  overrides: Partial<Evidence> = {},
 ): Evidence {
   const member = (n: number): MemberEvidence => ({
     node: `node-${n}`,
@@ -18,7 +19,7 @@ export function evidenceOf(
     isOwnAddress: true,
     otherSetting: null,
     serves: true,
-    trusts: all,
+    trusts: fingerprints,
     certificate: { fingerprint: `f${n}`, validFrom: now - 1000, validTo: now + 1000 },
     clusterCertificate: 'c',
     disk: null,
@@ -26,10 +27,10 @@ export function evidenceOf(
     addressError: null,
     ...members[n],
   });
-  return { members: [1, 2, 3].map(member), trustStore: all, reports: [], now, ...more };
+  return { members: [1, 2, 3].map(member), trustStore: fingerprints, reports: [], now, ...overrides };
 }
 
-/** A line that a node logged a second ago. */
+/** Builds an error line that `node-<n>` wrote to its LXD log a second before the evidence was collected. */
 export const errorOn = (n: number, text: string): LogLine => ({
   node: `node-${n}`,
   file: 'lxd',

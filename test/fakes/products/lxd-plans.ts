@@ -9,14 +9,18 @@ import type { LabNow } from '../../../electron/core/recipes/lab.ts';
 import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
 import { dqlite } from '../shared/traits.ts';
 
+/** The subnets of the sample lab `a`, on which tests plan LXD and Incus deployments. */
 export const subnets = { mgmt: '172.28.0' };
+/** The subnets with the setting `separate`, which gives the API its own network. */
 export const both = { ...subnets, api: '172.28.1' };
 
+/** Builds a validated request for the lab `a`. */
 export function requestFor(recipe: Recipe, settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest {
   const recipes = new Map([[recipe.info.kind, recipe]]);
   return readRequest({ recipe: recipe.info.kind, name: 'a', nodes, settings }, { recipes, taken: [] });
 }
 
+/** Builds a node of the lab `a` as the engine lists it. */
 export const node = (name: string, state: FoundNode['state'] = 'running'): FoundNode => ({
   lab: 'a',
   since: 1,
@@ -30,16 +34,22 @@ export const node = (name: string, state: FoundNode['state'] = 'running'): Found
   node: name,
   state,
 });
+/** Builds an engine listing with these nodes and no networks. */
 export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
+/** The state before the first deploy: no nodes and no view. */
 export const nothing: LabNow = { found: found(), view: null };
 
+/** A node's dqlite role, or `none` if it is not a cluster member. */
 export type Kind = 'leader' | 'voter' | 'standby' | 'spare' | 'none';
 
-/** A lab whose nodes say these roles; nodes that are `none` are in no list of members. */
-export function presentOf(roles: Readonly<Record<string, Kind>>, silent: readonly string[] = []): LabNow {
+/**
+ * Builds the current state (engine listing and view) of a lab whose nodes report these roles. Nodes with the role
+ * `none` are not listed as members. The `offline` nodes are stopped and do not respond.
+ */
+export function presentOf(roles: Readonly<Record<string, Kind>>, offline: readonly string[] = []): LabNow {
   const voting = Object.entries(roles).filter(([, kind]) => kind === 'leader' || kind === 'voter');
   const servers = voting.map(([name]) => ({ id: name, address: name, node: name }));
-  const answers = (name: string) => ({ source: '', observedAt: 1, answers: !silent.includes(name) });
+  const answers = (name: string) => ({ source: '', observedAt: 1, answers: !offline.includes(name) });
   const replicas = Object.entries(roles).map(([name, kind]) => ({
     ...answers(name),
     node: name,
@@ -60,30 +70,36 @@ export function presentOf(roles: Readonly<Record<string, Kind>>, silent: readonl
       observedAt: 1,
       answers: true,
       role: kind === 'standby' ? 'stand-by' : kind,
-      status: silent.includes(name) ? 'Offline' : 'Online',
+      status: offline.includes(name) ? 'Offline' : 'Online',
     }));
-  const stateOf = (name: string) => (silent.includes(name) ? 'stopped' : 'running');
-  const nodes = Object.keys(roles).map((name) => ({ name, state: stateOf(name), cut: false, answers: answers(name) }));
+  const getState = (name: string) => (offline.includes(name) ? 'stopped' : 'running');
+  const nodes = Object.keys(roles).map((name) => ({ name, state: getState(name), cut: false, answers: answers(name) }));
   const databases = [{ id: 'dqlite', short: 'dqlite', ...dqlite, replicas }];
   const view = { name: 'a', nodes, members, databases } as unknown as LabView;
-  const states = Object.keys(roles).map((name) => node(name, stateOf(name)));
+  const states = Object.keys(roles).map((name) => node(name, getState(name)));
   return { found: found(...states), view };
 }
 
+/** The roles in a healthy three-node lab. */
 export const three = { 'node-1': 'leader', 'node-2': 'voter', 'node-3': 'voter' } as const;
 
+/** Returns the plan that deploys `request`, starting from the lab state `present`. */
 export const deploy = (recipe: Recipe, request: LabRequest, present = nothing) =>
   recipe.deploy({ request, subnets: request.settings['separate'] === true ? both : subnets, image: 'tag', ...present });
 export const ids = (steps: readonly Step[]) => steps.map(({ id }) => id);
+/** Lists the commands that a plan runs in nodes, e.g. `node-1: lxc list`. */
 export const typed = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
     .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 
-/** The input of a command in these steps, with `NAME` for captured values. */
+/**
+ * Returns the preseed that the step `id` passes on stdin. Values captured at run time appear as their names in upper
+ * case.
+ */
 export function preseedOf(steps: readonly Step[], id: string): string {
   const step = steps.find((one) => one.id === id);
   const commands = step?.kind === 'commands' ? step.chains.flat() : [];
-  const words = commands.find(({ stdin }) => stdin !== undefined)?.stdin ?? [];
-  return words.map((word) => (typeof word === 'string' ? word : word.captured.toUpperCase())).join('');
+  const parts = commands.find(({ stdin }) => stdin !== undefined)?.stdin ?? [];
+  return parts.map((part) => (typeof part === 'string' ? part : part.captured.toUpperCase())).join('');
 }

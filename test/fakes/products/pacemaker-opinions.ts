@@ -6,19 +6,22 @@ import { readCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemake
 import type { Opinion, Reasons } from '../../../electron/products/ovn/pacemaker/observe/opinion.ts';
 import { readScores } from '../../../electron/products/ovn/pacemaker/observe/scores.ts';
 
-/** Output that was recorded on real nodes. */
+/** Reads command output that was recorded on real Pacemaker nodes, from `test/fixtures/ha/`. */
 export const recorded = (name: string) => readFileSync(new URL(`../../fixtures/ha/${name}`, import.meta.url), 'utf8');
 
-/** The opinion of p1, p2 or p3 of a healthy cluster: p1 promoted with the address, p2 the DC. */
+/**
+ * Builds the cluster state as the node p1, p2 or p3 sees it (its `Opinion`) in a healthy Pacemaker cluster: p1 is
+ * promoted and holds the virtual IP address, and p2 is the Designated Controller (DC).
+ */
 export function opinionOf(node: string, change: Partial<Opinion> = {}): Opinion {
   const id = node.slice(1);
-  const own = `10.233.0.2${id}`;
+  const nodeAddress = `10.233.0.2${id}`;
   return {
-    addresses: ['127.0.0.1', own, ...(node === 'p1' ? ['10.233.0.100'] : [])],
+    addresses: ['127.0.0.1', nodeAddress, ...(node === 'p1' ? ['10.233.0.100'] : [])],
     configured: ['1', '2', '3'].map((one) => ({ id: one, name: `p${one}` })),
     unstarted: [],
     corosync: { ...readQuorumtool(recorded('quorumtool.txt')), nodeId: id },
-    links: readCfgtool(recorded('cfgtool.txt').replace('10.233.0.21', own)),
+    links: readCfgtool(recorded('cfgtool.txt').replace('10.233.0.21', nodeAddress)),
     pacemaker: healthy(),
     stopped: [],
     silent: [],
@@ -27,37 +30,45 @@ export function opinionOf(node: string, change: Partial<Opinion> = {}): Opinion 
   };
 }
 
-/** `crm_mon` of a healthy cluster. */
+/** Returns the parsed `crm_mon` output of a healthy cluster. */
 export const healthy = (): CrmMon => readCrmMon(recorded('crm-mon.xml'));
 
-/** The opinion of a node that is alone, without a majority, and promoted anyway (no-quorum-policy=ignore). */
+/**
+ * Builds the `Opinion` of a node that is isolated and without quorum, but promoted anyway (no-quorum-policy=ignore).
+ */
 export function isolated(node: string): Opinion {
   const mon = healthy();
-  const own = opinionOf(node);
+  const healthyOpinion = opinionOf(node);
   return {
-    ...own,
-    addresses: [...own.addresses, '10.233.0.100'],
-    corosync: own.corosync === null ? null : { ...own.corosync, quorate: false, blocked: true, totalVotes: 1 },
+    ...healthyOpinion,
+    addresses: [...healthyOpinion.addresses, '10.233.0.100'],
+    corosync:
+      healthyOpinion.corosync === null
+        ? null
+        : { ...healthyOpinion.corosync, quorate: false, blocked: true, totalVotes: 1 },
     pacemaker: {
       ...mon,
       dc: node,
       quorate: false,
       noQuorumPolicy: 'ignore',
       instances: [
-        { ...promotedOn(mon, node), nodes: [node] },
+        { ...getPromotedInstance(mon, node), nodes: [node] },
         ...mon.instances.filter(({ id }) => id === 'VirtualIP').map((one) => ({ ...one, nodes: [node] })),
       ],
     },
   };
 }
 
-function promotedOn(mon: CrmMon, node: string) {
-  const found = mon.instances.find(({ role }) => role === 'Promoted');
-  if (found === undefined) throw new Error(`nothing is promoted that could be on ${node}`);
-  return found;
+function getPromotedInstance(mon: CrmMon, node: string) {
+  const promoted = mon.instances.find(({ role }) => role === 'Promoted');
+  if (promoted === undefined) throw new Error(`nothing is promoted that could be on ${node}`);
+  return promoted;
 }
 
-/** Reports of three nodes that respond, with these changes. Null: the node does not respond and never did. */
+/**
+ * Builds the reports of three responsive nodes, with overrides by node name. A null override means that the node has
+ * never responded.
+ */
 export function reportsOf(changed: Readonly<Record<string, Partial<NodeReport> | null>> = {}): readonly NodeReport[] {
   return ['p1', 'p2', 'p3'].map((node) => {
     const change = changed[node];
@@ -66,6 +77,7 @@ export function reportsOf(changed: Readonly<Record<string, Partial<NodeReport> |
   });
 }
 
+/** Returns the recorded CIB and allocation scores, which explain why resources run where they do. */
 export const reasons = (): Reasons => ({
   cib: readCib(recorded('cib.xml')),
   scores: readScores(recorded('crm-simulate.xml').replaceAll('node-', 'p')),

@@ -9,12 +9,12 @@ import type { Step } from '../../../electron/core/steps/step.ts';
 import type { Lab, LabNow } from '../../../electron/core/recipes/lab.ts';
 import { ovnPacemaker } from '../../../electron/products/ovn/pacemaker/ovn-pacemaker.ts';
 
-/** The subnets of the lab, without their last number. */
+/** The subnets (first three octets) of the sample lab `a`, on which tests plan the `ovn-pacemaker` recipe. */
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
 /** The nodes of the lab. */
 export const names = ['node-1', 'node-2', 'node-3'];
 const defaults = Object.fromEntries(ovnPacemaker.info.parameters.map(({ key, default: value }) => [key, value]));
-/** A request with these settings and the defaults for all others. */
+/** Builds a request with these settings and the defaults for all others. */
 export const requestFor = (settings: Readonly<Record<string, Setting>> = {}, nodes = 3): LabRequest => ({
   name: 'a',
   recipe: 'ovn-pacemaker',
@@ -23,7 +23,7 @@ export const requestFor = (settings: Readonly<Record<string, Setting>> = {}, nod
   settings: { ...defaults, ...settings },
 });
 
-/** A node as the engine lists it. */
+/** Builds a node as the engine lists it. */
 export const nodeOf = (node: string, state: FoundNode['state']): FoundNode => ({
   id: node,
   name: `a-${node}`,
@@ -37,11 +37,11 @@ export const nodeOf = (node: string, state: FoundNode['state']): FoundNode => ({
   labels: {},
   attached: [],
 });
-/** A lab with these containers. */
+/** Builds an engine listing with these nodes and no networks. */
 export const found = (...nodes: FoundNode[]): Found => ({ nodes, networks: [], missing: [] });
-/** All three nodes are running. */
+/** An engine listing in which all three nodes are running. */
 export const running = found(...names.map((name) => nodeOf(name, 'running')));
-/** Before the first deploy. */
+/** The state before the first deploy: no nodes and no view. */
 export const nothing: LabNow = { found: found(), view: null };
 
 /** The resource for the databases, promoted on node-1. */
@@ -57,7 +57,7 @@ export const resource: EntityView = {
   facts: [{ id: 'clone', label: 'Clone', value: 'ovndb_servers-master' }],
 };
 const order = 'promote ovndb_servers-master then start VirtualIP';
-/** The virtual IP address on node-1, with both constraints. */
+/** The virtual IP address resource on node-1, with its ordering and colocation constraints. */
 export const address: EntityView = {
   kind: 'address',
   name: 'VirtualIP',
@@ -74,7 +74,10 @@ export const address: EntityView = {
   ],
 };
 
-/** The view of a lab with these members. */
+/**
+ * Builds the view of a three-node lab in which the `configured` nodes are Corosync members. `statuses` overrides the
+ * status `online` by node.
+ */
 export function viewOf(
   configured: readonly string[],
   entities: readonly EntityView[] = [resource, address],
@@ -109,24 +112,27 @@ export function viewOf(
   } as unknown as LabView;
 }
 
-/** All commands of a plan, with their nodes, e.g. `node-1: pcs status`. */
+/** Lists all commands of a plan with their nodes, e.g. `node-1: pcs status`. */
 export const lines = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
     .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
-/** Everything that a plan is made from. */
-export const labOf = (now: LabNow, request = requestFor()): Lab => ({ request, subnets, image: 'tag', ...now });
-/** The plan of a deploy. */
+/** Builds the input of a plan from the lab's current state and its request. */
+export const labOf = (state: LabNow, request = requestFor()): Lab => ({ request, subnets, image: 'tag', ...state });
+/** Returns the plan that deploys `request`, starting from the lab state `present`. */
 export const deploy = (request: LabRequest, present = nothing) => ovnPacemaker.deploy(labOf(present, request));
-/** Nodes on which a plan starts Corosync and Pacemaker. */
+/** Lists the nodes on which a plan starts Corosync and Pacemaker. */
 export const starts = (steps: readonly Step[]) =>
   lines(steps).flatMap((line) => /^(.*): systemctl start corosync pacemaker$/.exec(line)?.[1] ?? []);
-/** The same, but only those of pcs. */
+/** Lists the `pcs` commands of a plan with their nodes. */
 export const pcsOf = (steps: readonly Step[]) => lines(steps).filter((line) => line.includes(': pcs '));
 
-/** The view of a lab in which Pacemaker runs only on these nodes. All nodes respond. */
-export function runsOn(...able: readonly string[]): LabView {
+/** Builds the view of a lab in which Pacemaker runs only on these nodes. All nodes respond. */
+export function runsOn(...pacemakerNodes: readonly string[]): LabView {
   const view = viewOf(names);
-  const nodes = view.nodes.map((node) => ({ ...node, services: able.includes(node.name) ? ['pacemaker'] : [] }));
+  const nodes = view.nodes.map((node) => ({
+    ...node,
+    services: pacemakerNodes.includes(node.name) ? ['pacemaker'] : [],
+  }));
   return { ...view, nodes };
 }

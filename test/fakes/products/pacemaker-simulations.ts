@@ -6,19 +6,22 @@ import type { Answers } from '../../../electron/products/ovn/pacemaker/failover/
 import { readCrmMon, type CrmMon } from '../../../electron/products/ovn/pacemaker/observe/crm-mon.ts';
 
 /**
- * Unchanged output of Pacemaker 2.1.5 for a lab of three nodes after one change each: that of `crm_mon`, and the
- * answers as a watched lab keeps them in `/run/quorate-simulations.json`. It is compressed because the simulations
- * repeat each other: `brotli -dc` prints it.
+ * Unedited output of Pacemaker 2.1.5 for a three-node lab, one case per change to the cluster. Each case has the
+ * `crm_mon` output and the simulation results that an observed lab stores in `/run/quorate-simulations.json`. The file
+ * is compressed because the simulations are repetitive: `brotli -dc` prints it.
  */
 const cases = JSON.parse(
   brotliDecompressSync(readFileSync(new URL('../../fixtures/ha/simulations.json.br', import.meta.url))).toString(),
 ) as Readonly<Record<string, { readonly mon: string; readonly answers: Answers }>>;
 
-/** A recorded cluster. Its `ask` fails for a question that was not recorded. */
+/**
+ * Loads a recorded case. Its `ask` replays the recorded simulation results, and rejects for a simulation that was not
+ * recorded.
+ */
 export function simulated(name: string): { readonly mon: CrmMon; readonly answers: Answers; readonly ask: Ask } {
-  const found = cases[name];
-  if (found === undefined) throw new Error(`${name} is not one of ${Object.keys(cases).join(', ')}`);
-  const { mon, answers } = found;
+  const recording = cases[name];
+  if (recording === undefined) throw new Error(`${name} is not one of ${Object.keys(cases).join(', ')}`);
+  const { mon, answers } = recording;
   const ask: Ask = ({ label }) => {
     const answer = answers[label];
     return answer === undefined
@@ -28,5 +31,6 @@ export function simulated(name: string): { readonly mon: CrmMon; readonly answer
   return { mon: readCrmMon(mon), answers, ask };
 }
 
+/** Computes the failover forecast for a recorded case. */
 export const forecastFor = (name: string): Promise<Forecast> =>
   forecastOf({ ...simulated(name), node: 'node-1', resource: 'ovndb_servers' });

@@ -7,7 +7,9 @@ import type { WarningFacts } from '../../../electron/products/ovn/pacemaker/obse
 import { pacemakerWarnings } from '../../../electron/products/ovn/pacemaker/observe/warnings.ts';
 import { afterLasting } from './after-lasting.ts';
 
-/** Everything that the warnings are made from, for a cluster with these reports. */
+/**
+ * Builds the input of `pacemakerWarnings` for a cluster whose nodes gave these reports. `change` overrides its fields.
+ */
 export const factsOf = (reports: readonly NodeReport[], change: Partial<WarningFacts> = {}): WarningFacts => ({
   corosync: membershipView(
     reports.map((one) => ({ ...one, state: 'running', asking: false, lastAnswerAt: 1 })),
@@ -26,10 +28,10 @@ export const factsOf = (reports: readonly NodeReport[], change: Partial<WarningF
   ...change,
 });
 
-/** The warnings that are shown immediately. */
+/** Returns the warnings that are shown immediately, without the debounced ones. */
 export const warningsAtOnce = (facts: WarningFacts): readonly Warning[] => pacemakerWarnings(facts, () => false);
 
-/** The warnings after everything has stayed the same for 7 s. */
+/** Returns the warnings after the facts have persisted for 7 s, including the debounced ones. */
 export function warningsLater(facts: WarningFacts): readonly Warning[] {
   return afterLasting(7000, (lasts) => pacemakerWarnings(facts, lasts));
 }

@@ -8,22 +8,24 @@ import { recipes } from '../../../electron/products/index.ts';
 import type { Lab, LabNow } from '../../../electron/core/recipes/lab.ts';
 import { replicationOf } from '../shared/traits.ts';
 
+/** The subnets (first three octets) of the sample lab `a`, on which tests check the plans of any recipe. */
 export const subnets = { mgmt: '172.28.0', underlay: '172.28.1' };
 
-/** The request for a lab `a`, with the defaults of its recipe. */
+/** Builds the request for a three-node lab `a`, with the recipe's defaults for all other settings. */
 export function requestFor(recipe: string, settings: LabRequest['settings'] = {}): LabRequest {
   const defaults = recipes.get(recipe)?.info.parameters.map((one) => [one.key, one.default] as const) ?? [];
   return { name: 'a', recipe, nodes: 3, memoryMiB: 256, settings: { ...Object.fromEntries(defaults), ...settings } };
 }
 
-/** The lab `a` in this state, as plans get it. */
-export const labOf = (recipe: string, now: LabNow, settings: LabRequest['settings'] = {}): Lab => ({
+/** Builds the input of a plan for the lab `a` in this state. */
+export const labOf = (recipe: string, state: LabNow, settings: LabRequest['settings'] = {}): Lab => ({
   request: requestFor(recipe, settings),
   subnets,
   image: 'tag',
-  ...now,
+  ...state,
 });
 
+/** Builds a node of the lab `a` as the engine lists it. */
 export function node(name: string, state: FoundNode['state']): FoundNode {
   const fixed = { lab: 'a', since: 1, exitCode: null, createdAt: 1, memoryMiB: 256, labels: {}, attached: [] };
   return { ...fixed, id: name, name: `a-${name}`, node: name, state };
@@ -37,14 +39,18 @@ const network = (role: string, subnet: string) => ({
   labels: { 'io.quorate.role': role },
 });
 
+/** Builds an engine listing with these nodes and the lab's two networks. */
 export const found = (...nodes: FoundNode[]): Found => ({
   nodes,
   networks: [network('mgmt', '172.28.0.0/24'), network('underlay', '172.28.1.0/24')],
   missing: [],
 });
 
-/** A lab that was set up with these nodes. The `silent` ones do not respond. */
-export function viewOf(names: readonly string[], silent: readonly string[] = []): LabView {
+/**
+ * Builds the view of a deployed lab in which these nodes are voters of every product's database and the first one
+ * leads. The `unresponsive` nodes do not respond.
+ */
+export function viewOf(names: readonly string[], unresponsive: readonly string[] = []): LabView {
   const servers = names.map((name) => ({ id: name, address: name, node: name }));
   const replicas = names.map((name) => ({
     node: name,
@@ -55,27 +61,28 @@ export function viewOf(names: readonly string[], silent: readonly string[] = [])
     leads: name === names[0],
     leader: names[0],
     term: 1,
-    answers: !silent.includes(name),
+    answers: !unresponsive.includes(name),
     servers,
     connections: names
       .filter((other) => other !== name)
-      .map((other) => (silent.includes(other) ? `(->${other})` : `->${other}`)),
+      .map((other) => (unresponsive.includes(other) ? `(->${other})` : `->${other}`)),
   }));
   const databases = ['nb', 'sb', 'cluster', 'dqlite', 'corosync', 'postgres'].map((id) => {
     const protocol = id === 'postgres' ? 'postgres-stream' : id === 'dqlite' || id === 'corosync' ? id : 'ovsdb-raft';
     return { id, short: id, ...replicationOf(protocol), replicas };
   });
-  const answers = (name: string) => ({ source: '', observedAt: 1, answers: !silent.includes(name) });
+  const answers = (name: string) => ({ source: '', observedAt: 1, answers: !unresponsive.includes(name) });
   const nodes = names.map((name) => ({ name, services: ['central'], answers: answers(name) }));
   const members = names.map((name) => ({ name, role: 'voter' }));
   return { name: 'a', nodes, databases, members } as unknown as LabView;
 }
 
-/** The commands of a plan, e.g. `node-1: microovn cluster list`. */
+/** Lists the commands of a plan, e.g. `node-1: microovn cluster list`. */
 export const typed = (steps: readonly Step[]) =>
   steps
     .filter(({ kind }) => kind === 'commands')
     .flatMap((step) => ledger(step, dockerLines('docker'), 'a').map(({ on, line }) => `${on}: ${line}`));
 
 export const names = ['node-1', 'node-2', 'node-3'];
+/** An engine listing in which all three nodes are running. */
 export const running = found(...names.map((name) => node(name, 'running')));

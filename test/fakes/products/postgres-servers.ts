@@ -2,12 +2,13 @@ import type { WatchedNode } from '../../../electron/core/observers/node-sources.
 import type { AddressBook, ServerFacts } from '../../../electron/products/postgres/observe/database-view.ts';
 import type { ServerReport } from '../../../electron/products/postgres/observe/report.ts';
 
+/** Maps between the nodes of the sample PostgreSQL lab and their addresses: `node-N` is 172.28.0.1N. */
 export const place: AddressBook = {
   nodeAt: (host) => (/^172\.28\.0\.1\d$/.test(host) ? `node-${host.slice(-1)}` : null),
   addressOf: (node) => `172.28.0.1${node.slice(-1)}`,
 };
 
-const watched = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
+const buildWatchedNode = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
   id: name,
   name,
   state: 'running',
@@ -16,7 +17,7 @@ const watched = (name: string, facts: Partial<WatchedNode>): WatchedNode => ({
   ...facts,
 });
 
-const report: ServerReport = {
+const defaultReport: ServerReport = {
   recovery: false,
   system: '77',
   timeline: 1,
@@ -44,43 +45,43 @@ const report: ServerReport = {
   databases: [],
 };
 
-/** A server for tests, as its node reports it. */
+/** Builds what the observer knows about one PostgreSQL server. The default is a responsive primary without standbys. */
 export function server(
   name: string,
-  own: Partial<ServerReport>,
+  reportOverrides: Partial<ServerReport>,
   facts: Partial<ServerFacts> = {},
   node: Partial<WatchedNode> = {},
 ): ServerFacts {
   return {
-    node: watched(name, node),
+    node: buildWatchedNode(name, node),
     answers: true,
     asking: false,
     absence: 'unknown',
     refusal: null,
     lastAnswerAt: 1,
-    report: { ...report, ...own },
+    report: { ...defaultReport, ...reportOverrides },
     ...facts,
   };
 }
 
-/** A primary that lists these standbys, by the last digit of their nodes. */
-export const primary = (name: string, standbys: readonly number[], own: Partial<ServerReport> = {}) =>
+/** Builds a primary that streams to these standbys, given by their node numbers. */
+export const primary = (name: string, standbys: readonly number[], reportOverrides: Partial<ServerReport> = {}) =>
   server(name, {
     standbys: standbys.map((number) => ({
       address: `172.28.0.1${number}`,
       name: `node-${number}`,
       state: 'streaming',
-      sync: own.synchronous === undefined ? 'async' : 'quorum',
+      sync: reportOverrides.synchronous === undefined ? 'async' : 'quorum',
       bytes: 100 * number,
       seconds: 0.5,
     })),
-    ...own,
+    ...reportOverrides,
   });
 
-/** A standby of the server on `node-<source>`. */
+/** Builds a standby that streams from the server on `node-<source>`. */
 export const standby = (
   name: string,
   source: number,
-  own: Partial<ServerReport> = {},
+  reportOverrides: Partial<ServerReport> = {},
   facts: Partial<ServerFacts> = {},
-) => server(name, { recovery: true, receiver: 'streaming', primary: `172.28.0.1${source}`, ...own }, facts);
+) => server(name, { recovery: true, receiver: 'streaming', primary: `172.28.0.1${source}`, ...reportOverrides }, facts);

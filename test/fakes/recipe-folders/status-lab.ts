@@ -17,28 +17,35 @@ import { FakeEngine } from '../engines/fake-engine.ts';
 import { recipeText, said } from '../recipe-text.ts';
 import { statusShell } from './status-shell.ts';
 
-/** What a status script does: prints this object, ends in this way, or hangs. */
+/** The scripted outcome of a status script: an object that it prints as JSON, a raw command result, or a hang. */
 export type Said = { readonly role: string; readonly [field: string]: unknown } | Partial<ExecResult> | 'hangs';
 
+/** Returns the address of the node with this number in a {@link StatusLab}. */
 export const addressOf = (number: number): string => `10.0.1.${10 + number}`;
 
-/** A checked file with these lines. The status script of each database must be its id. */
+/**
+ * Parses a recipe.yaml with these lines, and fails the test if it is invalid. For {@link StatusLab}, each database's
+ * status script must be the database's id.
+ */
 export function fileWith(lines: string): RecipeFile {
   const { recipe, problems } = readRecipeFile(recipeText(lines));
   return recipe ?? expect.fail(said(problems).join('\n'));
 }
 
-/** A lab of a recipe folder on a fake engine, with the real observer. Time is faked until the test ends. */
+/**
+ * A fixture for the observer of recipe folders: a lab on a fake engine, with the real observer and scripted status
+ * scripts. Timers are faked until the test ends.
+ */
 export class StatusLab {
   readonly engine = new FakeEngine();
   readonly recipe: Recipe;
   readonly request: LabRequest;
-  /** What the script of a database says on the node with this number. */
+  /** Returns the outcome of a database's status script on the node with this number. */
   says: (database: string, number: number) => Said = () => ({ role: 'none' });
-  /** The numbers of the nodes without the mark of a member. */
+  /** The numbers of the nodes that are not marked as cluster members. */
   unmarked: readonly number[] = [];
   links: readonly Omit<LabLink, 'network'>[] = [];
-  /** The end of each service's log. */
+  /** The tail of each service's log. */
   log = '';
   /** What `sv status` prints. */
   services = '';
@@ -57,7 +64,7 @@ export class StatusLab {
   ) {
     this.recipe = toRecipe(file, { image: 'mine' });
     this.request = { name: 'a', recipe: file.name, nodes, memoryMiB: 256, settings };
-    // The turns of the nodes go by the clock.
+    // The observer schedules its polls of the nodes by the clock, so start at a fixed time.
     vi.useFakeTimers({ now: Date.UTC(2026, 11, 26, 16, 21) });
     onTestFinished(() => {
       this.close();
@@ -77,15 +84,15 @@ export class StatusLab {
     );
   }
 
-  /** Null if it hangs. */
+  /** Logs a status script and returns its scripted result, or null if it hangs. */
   #run(script: string, node: string): Partial<ExecResult> | null {
     this.asked.push(`${script} ${node}`);
-    const answer = this.says(script, Number(node.slice(5)));
-    if (answer === 'hangs') return null;
-    return 'role' in answer ? { stdout: JSON.stringify(answer) } : answer;
+    const outcome = this.says(script, Number(node.slice(5)));
+    if (outcome === 'hangs') return null;
+    return 'role' in outcome ? { stdout: JSON.stringify(outcome) } : outcome;
   }
 
-  /** What the plan of a new lab is made from. */
+  /** The plan input for this lab before anything is deployed. */
   get empty(): Lab {
     return { ...emptyLab, request: this.request, subnets: { mgmt: '10.0.1' }, image: 'i' };
   }
@@ -113,7 +120,7 @@ export class StatusLab {
     return (await this.engine.list('a')).nodes.find(({ node }) => node === `node-${number}`)?.id ?? '';
   }
 
-  /** Tells the observer what the engine has now. */
+  /** Passes the engine's current nodes to the observer. */
   async follow(): Promise<void> {
     this.#observer?.nodes((await this.engine.list('a')).nodes);
     await vi.advanceTimersByTimeAsync(0);
@@ -123,10 +130,10 @@ export class StatusLab {
     return this.#observer ?? expect.fail('The lab was not started.');
   }
 
-  /** The lab for a plan, after this many milliseconds. */
-  async now(after = 0): Promise<Lab & { readonly view: LabView }> {
+  /** Advances the clock by `afterMs`, and returns the lab's plan input with its current view. */
+  async now(afterMs = 0): Promise<Lab & { readonly view: LabView }> {
     this.observer.current();
-    await vi.advanceTimersByTimeAsync(after);
+    await vi.advanceTimersByTimeAsync(afterMs);
     const listed = await this.engine.list('a');
     const { links } = this;
     const found =
@@ -153,7 +160,7 @@ export class StatusLab {
   }
 }
 
-/** The status of a Raft member, as etcd's script prints it. */
+/** Builds the status of a Raft member, as etcd's status script prints it. */
 export function raftLine(number: number, leader: number | null, voters: readonly number[] = [1, 2, 3]) {
   return {
     role: leader === null ? 'candidate' : leader === number ? 'leader' : 'follower',
@@ -164,15 +171,17 @@ export function raftLine(number: number, leader: number | null, voters: readonly
   };
 }
 
-/** The status of a copy in a database with a primary. */
+/** Builds the status of a replica in a primary/standby database. */
 export const copyLine = (number: number, primary = 1) =>
   number === primary ? { role: 'leader' } : { role: 'follower', leader: addressOf(primary), connected: true };
 
+/** A recipe with one Raft database and one action. */
 export const raftFile = fileWith(`services: { raft: { run: exec server } }
 databases: { raft: { kind: majority, status: raft } }
 join: [{ title: Join, run: join }]
 actions: { clean: { title: Clean up, on: lab, steps: [{ title: Clean, run: clean }] } }`);
 
+/** Starts a three-node lab of {@link raftFile} that node-1 leads. */
 export async function healthyRaft(): Promise<StatusLab> {
   const lab = new StatusLab(raftFile);
   lab.says = (_, n) => raftLine(n, 1);

@@ -2,7 +2,12 @@ import type { ExecResult } from '../../../electron/engines/node-access.ts';
 import { endOfRun, scriptVariable } from '../../../electron/core/recipe-folders/observe/status-shell.ts';
 import type { FakeEngine } from '../engines/fake-engine.ts';
 
-/** Plays the shell that runs status scripts. @param run returns null if the script hangs */
+/**
+ * Creates an `onAttach` handler that imitates the long-lived shell in which a node runs a status script. Each input is
+ * a timeout in seconds and triggers one run. The shell then prints the output, the exit code (`late` on a timeout), and
+ * whether the node is marked as a cluster member.
+ * @param run returns the script's result, or null if it hangs
+ */
 export const statusShell =
   (
     run: (script: string, node: string) => Partial<ExecResult> | null,
@@ -12,13 +17,13 @@ export const statusShell =
     const script = program.options.environment?.[scriptVariable];
     if (script === undefined) return;
     const { node } = program.node;
-    const end = (code: number | 'late', { stdout = '', stderr = '' }: Partial<ExecResult>) => {
+    const printResult = (code: number | 'late', { stdout = '', stderr = '' }: Partial<ExecResult>) => {
       program.printError(`${stderr}${endOfRun}`);
       program.print(`${stdout}${endOfRun}${code} ${isMarked(node) ? '' : 'un'}marked\n`);
     };
-    program.onInput((seconds) => {
+    program.onInput((timeoutSeconds) => {
       const result = run(script, node);
-      if (result === null) setTimeout(() => end('late', {}), Number(String(seconds)) * 1000);
-      else end(result.timedOut === true ? 'late' : (result.exitCode ?? 0), result);
+      if (result === null) setTimeout(() => printResult('late', {}), Number(String(timeoutSeconds)) * 1000);
+      else printResult(result.timedOut === true ? 'late' : (result.exitCode ?? 0), result);
     });
   };

@@ -2,7 +2,10 @@ import fc from 'fast-check';
 import { gatewayOn, networkOf, routerOf, routerPort, special, switchOf, workload } from '../shared/networks.ts';
 import type { LogicalNetwork, PortState, RouterPort, SwitchPort } from '../../../shared/network/network.ts';
 
-/** Names that mean something in XML, DOT, Mermaid or a shell, and names that are empty, equal, wide or long. */
+/**
+ * Generates awkward names: those with special meaning in XML, DOT, Mermaid or a shell, and empty, duplicate, wide or
+ * long ones.
+ */
 const name = fc.oneof(
   fc.constantFrom('', 'a', 'a', 'web', 'end', '--all', 'W'.repeat(90), '交换机 🌐', 'two\nlines', '\u0003\u202e'),
   fc.constantFrom(
@@ -32,8 +35,8 @@ const box = fc.record({
 const link = fc.record({ a: fc.nat(), b: fc.nat(), name, isGateway: fc.boolean() });
 
 /**
- * Any boxes with any connections: cycles, several between the same two, routers with each other or with themselves, and
- * none.
+ * A fast-check generator of OVN logical networks, for property tests. It connects switches and routers (boxes) at
+ * random, including cycles, parallel links, router-to-router links, self-links and no links at all.
  */
 export const anyNetwork: fc.Arbitrary<LogicalNetwork> = fc
   .record({
@@ -42,31 +45,31 @@ export const anyNetwork: fc.Arbitrary<LogicalNetwork> = fc
     hasRouters: fc.nat(5).map((number) => number > 0),
   })
   .map(({ boxes, links, hasRouters }) => {
-    const drafts = boxes.map((one, at) => ({
+    const drafts = boxes.map((one, index) => ({
       ...one,
-      id: `box-${at}`,
+      id: `box-${index}`,
       isRouter: one.isRouter && hasRouters,
-      ofRouter: [routerPort(`loose-${at}`, 'fd00:1234:5678:9abc:def0:1234:5678:1/64')].slice(
+      ofRouter: [routerPort(`loose-${index}`, 'fd00:1234:5678:9abc:def0:1234:5678:1/64')].slice(
         0,
         one.ports % 2,
       ) as RouterPort[],
       ofSwitch: [
         ...Array.from({ length: one.ports }, (_, number) => ({
-          ...workload(`${one.portName}/${at}/${number}`, `10.${at}.0.${number}`, 'node-1'),
-          id: `port-${at}-${number}`,
+          ...workload(`${one.portName}/${index}/${number}`, `10.${index}.0.${number}`, 'node-1'),
+          id: `port-${index}-${number}`,
           state: one.states[number % one.states.length] ?? null,
         })),
-        ...(one.isUplink ? [special(`uplink-${at}`, 'localnet')] : []),
+        ...(one.isUplink ? [special(`uplink-${index}`, 'localnet')] : []),
       ] as SwitchPort[],
     }));
-    for (const [at, { a, b, name, isGateway }] of links.entries()) {
+    for (const [index, { a, b, name, isGateway }] of links.entries()) {
       const ends = [a, b].flatMap((end) => drafts[end % drafts.length] ?? []);
-      for (const [end, own] of ends.entries()) {
-        const [port, peer] = [`${name}/link-${at}-${end}`, `${name}/link-${at}-${1 - end}`];
-        const [id, toRouter] = [`link-${at}-${end}`, ends[1 - end]?.isRouter === true];
-        const rest = { id, peer: toRouter ? peer : null, ...(isGateway ? gatewayOn(name, 'node-2') : {}) };
-        own.ofRouter.push(routerPort(port, `10.200.${at}.${end}/24`, rest));
-        own.ofSwitch.push({ ...special(port, toRouter ? 'router' : 'switch', peer), id });
+      for (const [end, draft] of ends.entries()) {
+        const [port, peer] = [`${name}/link-${index}-${end}`, `${name}/link-${index}-${1 - end}`];
+        const [id, toRouter] = [`link-${index}-${end}`, ends[1 - end]?.isRouter === true];
+        const overrides = { id, peer: toRouter ? peer : null, ...(isGateway ? gatewayOn(name, 'node-2') : {}) };
+        draft.ofRouter.push(routerPort(port, `10.200.${index}.${end}/24`, overrides));
+        draft.ofSwitch.push({ ...special(port, toRouter ? 'router' : 'switch', peer), id });
       }
     }
     return networkOf({

@@ -1,9 +1,14 @@
 import type { LabEvent } from '../../../shared/model/event.ts';
 
+/** The time at which the sample flight recording starts. */
 export const start = Date.parse('2026-01-01T12:00:00.000Z');
+/** The title of the database in the sample recording. */
 export const nb = 'OVN Northbound';
 
-/** @param seconds after `start` */
+/**
+ * Builds an event of the flight recorder.
+ * @param seconds the event's time, in seconds after the start of the recording
+ */
 export const event = (
   seconds: number,
   type: LabEvent['type'],
@@ -19,7 +24,7 @@ export const event = (
   attributes,
 });
 
-/** The leader is killed after a minute, and another one is elected. */
+/** A sample flight recording: the leader, node-1, is killed after a minute, and node-2 is elected. */
 export const record = [
   event(0, 'recorder', 'start', 'recorder'),
   event(1, 'database', 'leader', nb, { node: 'node-1', term: '3' }),

@@ -2,21 +2,22 @@ import { callSchemas } from '../../../shared/rpc/rpc.ts';
 import { topicSchemas } from '../../../shared/rpc/topics.ts';
 import type { Handlers } from '../../../electron/lib/rpc/door.ts';
 
+/** The RPC handlers that a test implements. */
 export interface Parts {
   calls?: Partial<Handlers['calls']>;
   topics?: Partial<Handlers['topics']>;
   attach?: Handlers['attach'];
 }
 
-/** Handlers for tests. All that are not given throw. */
-export function handlersWith(parts: Parts): Handlers {
+/** Creates a complete set of RPC handlers in which every handler that the test does not provide throws. */
+export function handlersWith(overrides: Parts): Handlers {
   const unexpected = () => {
     throw new Error('not expected in this test');
   };
-  const all = (names: object) => Object.fromEntries(Object.keys(names).map((name) => [name, unexpected]));
+  const stubAll = (names: object) => Object.fromEntries(Object.keys(names).map((name) => [name, unexpected]));
   return {
-    calls: { ...all(callSchemas), ...parts.calls } as Handlers['calls'],
-    topics: { ...all(topicSchemas), ...parts.topics } as Handlers['topics'],
-    attach: parts.attach ?? unexpected,
+    calls: { ...stubAll(callSchemas), ...overrides.calls } as Handlers['calls'],
+    topics: { ...stubAll(topicSchemas), ...overrides.topics } as Handlers['topics'],
+    attach: overrides.attach ?? unexpected,
   };
 }

@@ -3,18 +3,21 @@ import type { RunsDeps } from '../../../electron/core/runs/deps.ts';
 import { LabError } from '../../../shared/errors.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 
-/** Labs for runs under fake timers. Their views are calculated when they are asked for, so a wait has to poll. */
+/**
+ * Creates the `labs` dependency of `Runs` for tests with fake timers. `view` computes the lab's view on demand and
+ * sends no updates, so `waitFor` polls it every 500 ms.
+ */
 export function polledLabs(engine: LabListing, view: () => Promise<LabView>): RunsDeps['labs'] {
   return {
     find: (lab) => engine.list(lab),
     inspect: view,
     hold: () => () => undefined,
     waitFor: async (_lab, unmet, { signal, timeout, onUnmet }) => {
-      const end = Date.now() + timeout;
-      for (let left = unmet(await view()); left !== null; left = unmet(await view())) {
-        onUnmet?.(left);
+      const deadlineAt = Date.now() + timeout;
+      for (let unmetCondition = unmet(await view()); unmetCondition !== null; unmetCondition = unmet(await view())) {
+        onUnmet?.(unmetCondition);
         if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
-        if (Date.now() > end) throw new LabError('step/timeout', left);
+        if (Date.now() > deadlineAt) throw new LabError('step/timeout', unmetCondition);
         await new Promise((resolve) => setTimeout(resolve, 500));
       }
     },

@@ -15,31 +15,31 @@ import { replicationOf } from '../shared/traits.ts';
 export const secret = `eyJzZWNyZXQiOi${'J0b2tlbiI6IjEyMzQ1Njc4OTAi'.repeat(4)}`;
 
 /**
- * The runs of a backend with a fake engine. The recipes of OVN are the real ones, every command on a node succeeds, and
- * labs are healthy immediately.
+ * A fixture for tests of `Runs` (which executes plans) on a fake engine. It uses the real OVN recipes. By default,
+ * every command in a node succeeds and every wait step ends immediately.
  */
 export class RunsOnFake {
   readonly engine = new FakeEngine();
-  /** All commands on nodes, e.g. `node-1: sv up ovn-nb`. */
+  /** The log of all commands run in nodes, e.g. `node-1: sv up ovn-nb`. */
   typed: string[] = [];
   readonly events: Omit<LabEvent, 'timestamp'>[] = [];
   /** Labs and nodes whose terminals were closed. */
   readonly closed: string[] = [];
-  /** What is always missing in each wait, in words. Null if nothing is. */
+  /** If set, every wait step reports this text as its unmet condition and blocks until it is cancelled. */
   unmet: string | null = null;
   runs: Runs;
 
   constructor() {
     this.engine.imageTags.add('quorate/ovn:1').add('quorate/microovn:1');
-    this.engine.onExec = answering((words, node) => {
-      this.typed.push(`${node}: ${words.join(' ')}`);
-      return words[2] === 'add' ? { stdout: `${secret}\n` } : {};
+    this.engine.onExec = answering((args, node) => {
+      this.typed.push(`${node}: ${args.join(' ')}`);
+      return args[2] === 'add' ? { stdout: `${secret}\n` } : {};
     });
     this.runs = this.makeRuns();
   }
 
-  /** Creates the runs of another backend, which does not know the existing ones. */
-  makeRuns(more: Pick<RunsParts, 'lockLab'> = {}): Runs {
+  /** Creates a new `Runs` on the same engine, like a second backend that knows nothing of the existing runs. */
+  makeRuns(overrides: Pick<RunsParts, 'lockLab'> = {}): Runs {
     const labs: RunsDeps['labs'] = {
       find: async (lab) => {
         const found = await this.engine.list(lab);
@@ -47,7 +47,7 @@ export class RunsOnFake {
           throw new LabError('input/unknown', `There is no lab ${lab}.`);
         return found;
       },
-      inspect: (lab) => viewOf(this.engine, lab),
+      inspect: (lab) => buildUnformedView(this.engine, lab),
       hold: () => () => undefined,
       waitFor: async (_lab, _unmet, { signal, onUnmet }) => {
         if (this.unmet === null) return;
@@ -67,7 +67,7 @@ export class RunsOnFake {
       },
     };
     const closeTerminals = (lab: string, node?: string) => this.closed.push(node ?? lab);
-    return new Runs({ engine: this.engine, labs, images, recipes, closeTerminals, ...more });
+    return new Runs({ engine: this.engine, labs, images, recipes, closeTerminals, ...overrides });
   }
 
   /** Deploys the lab `a`, and waits until the run has ended. */
@@ -76,30 +76,33 @@ export class RunsOnFake {
     return this.runs.done(runId);
   }
 
-  /** Number of all containers and networks. */
+  /** Returns the total number of containers and networks in the engine. */
   async everything(): Promise<number> {
     const found = await this.engine.list();
     return found.nodes.length + found.networks.length;
   }
 }
 
-/** The commands of one exec. A chain contains several, each preceded by its number of words. */
-function commandsOf(command: readonly string[]): readonly (readonly string[])[] {
+/** Splits an exec into its commands. A chain contains several, each preceded by its number of arguments. */
+function splitCommands(command: readonly string[]): readonly (readonly string[])[] {
   if (command[3] !== 'chain') return [command];
-  const words = command.slice(4);
+  const args = command.slice(4);
   const commands: string[][] = [];
-  while (words.length > 0) commands.push(words.splice(0, Number(words.shift())));
+  while (args.length > 0) commands.push(args.splice(0, Number(args.shift())));
   return commands;
 }
 
-/** Uses `answer` for each command of an exec, and prints the markers of a chain. */
-export function answering(answer: (words: readonly string[], node: string) => Partial<ExecResult>) {
+/**
+ * Creates an `onExec` handler that calls `respond` for each command of an exec. For a chain, it prints the markers that
+ * delimit each command's output, and stops at the first failure.
+ */
+export function answering(respond: (args: readonly string[], node: string) => Partial<ExecResult>) {
   return ({ command, node }: FakeExec): Partial<ExecResult> => {
-    const commands = commandsOf(command);
-    if (commands.length === 1) return answer(commands[0] ?? [], node.node);
+    const commands = splitCommands(command);
+    if (commands.length === 1) return respond(commands[0] ?? [], node.node);
     let stdout = '';
-    for (const [index, words] of commands.entries()) {
-      const { stdout: printed = '', stderr = '', exitCode = 0 } = answer(words, node.node);
+    for (const [index, args] of commands.entries()) {
+      const { stdout: printed = '', stderr = '', exitCode = 0 } = respond(args, node.node);
       stdout += `\u001e${index}\u001e${printed}${stderr}\u001e${index} ${exitCode}\u001e`;
       if (exitCode !== 0) return { stdout, exitCode };
     }
@@ -107,8 +110,8 @@ export function answering(answer: (words: readonly string[], node: string) => Pa
   };
 }
 
-/** A view of the lab before any node is a member. */
-async function viewOf(engine: FakeEngine, lab: string): Promise<LabView> {
+/** Builds the view of a lab in which no node has joined the cluster yet. */
+async function buildUnformedView(engine: FakeEngine, lab: string): Promise<LabView> {
   const { nodes } = await engine.list(lab);
   const answers = { source: 'test', observedAt: 1, answers: true };
   const replica = (node: string) => ({ node, kind: 'none' as const, servers: [], ...answers, answers: false });

@@ -8,10 +8,10 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { FakeEngine } from '../engines/fake-engine.ts';
 
 const request = { name: 'a', recipe: 'r', nodes: 2, memoryMiB: 256, settings: {} };
-const silent = { source: '', observedAt: null, answers: false };
-const never = new AbortController().signal;
+const unresponsive = { source: '', observedAt: null, answers: false };
+const neverAborted = new AbortController().signal;
 
-/** A recipe whose observations the test sets. */
+/** A recipe whose observations the test sets with `update`. `open` counts its observers that are not closed. */
 class ScriptedRecipe {
   open = 0;
   settled = true;
@@ -21,7 +21,7 @@ class ScriptedRecipe {
     databases: [],
     members: [],
     tunnels: [],
-    logical: { switches: [], routers: [], ports: [], chassis: [], nb: silent, sb: silent },
+    logical: { switches: [], routers: [], ports: [], chassis: [], nb: unresponsive, sb: unresponsive },
     services: new Map(),
     answers: new Map(),
     entities: null,
@@ -65,7 +65,10 @@ class ScriptedRecipe {
   }
 }
 
-/** A lab named `a` with two running nodes in a fake engine, and a backend whose observations the test sets. */
+/**
+ * A fixture for tests of `Labs`: the lab `a` with two running nodes on a fake engine. The test sets its observations
+ * through `script`.
+ */
 export class ScriptedLab {
   readonly engine = new FakeEngine();
   readonly script = new ScriptedRecipe();
@@ -81,7 +84,7 @@ export class ScriptedLab {
     const lab = new ScriptedLab();
     const labels = labLabels(request, { role: 'mgmt' });
     const network = { name: 'a-mgmt', lab: 'a', role: 'mgmt', subnet: '10.9.0.0/24', internal: false, labels };
-    await lab.engine.networks.create(network, never);
+    await lab.engine.networks.create(network, neverAborted);
     for (const n of [1, 2]) await lab.engine.nodes.start(await lab.createNode(`node-${n}`, `10.9.0.1${n}`));
     return lab;
   }
@@ -90,13 +93,16 @@ export class ScriptedLab {
     this.labs.close();
   }
 
-  /** Creates a node without starting it. @param of its lab. In other labs than `a`, it has no network */
-  async createNode(node: string, address: string | null, of = 'a'): Promise<string> {
+  /**
+   * Creates a node without starting it, and returns its id.
+   * @param address its address in the network `a-mgmt`, or null for no network
+   */
+  async createNode(node: string, address: string | null, labName = 'a'): Promise<string> {
     const addresses = address === null ? {} : { [label.addresses]: JSON.stringify({ 'a-mgmt': address }) };
     const id = await this.engine.nodes.create(
       {
-        name: `${of}-${node}`,
-        lab: of,
+        name: `${labName}-${node}`,
+        lab: labName,
         node,
         image: 'i',
         networks: address === null ? [] : [{ name: 'a-mgmt', address }],
@@ -104,11 +110,11 @@ export class ScriptedLab {
         memoryMiB: 256,
         pids: 64,
         environment: {},
-        labels: { ...labLabels({ ...request, name: of }, { node, role: 'node' }), ...addresses },
+        labels: { ...labLabels({ ...request, name: labName }, { node, role: 'node' }), ...addresses },
       },
-      never,
+      neverAborted,
     );
-    if (of === 'a') this.#ids.set(node, id);
+    if (labName === 'a') this.#ids.set(node, id);
     return id;
   }
 
@@ -122,7 +128,10 @@ export class ScriptedLab {
     return [...this.#ids.values()];
   }
 
-  /** Watches a lab. Returns lists of its views and ends, and a function that stops it. */
+  /**
+   * Subscribes to a lab. Returns lists that collect its views and the ends of the subscription, and `undo`, which
+   * unsubscribes.
+   */
   look(lab = 'a'): { readonly views: LabView[]; readonly ends: (WireError | null)[]; readonly undo: () => void } {
     const [views, ends]: [LabView[], (WireError | null)[]] = [[], []];
     const undo = this.labs.watch(

@@ -13,7 +13,7 @@ import { defineRecipe } from '../../../electron/core/recipes/define-recipe.ts';
 import type { ActionRequest } from '../../../electron/core/recipes/lab.ts';
 import type { RecipeAction } from '../../../electron/core/recipes/recipe.ts';
 
-const info = (id: string, on: ActionInfo['on'], keys: readonly string[] = []): ActionInfo => ({
+const actionInfo = (id: string, on: ActionInfo['on'], keys: readonly string[] = []): ActionInfo => ({
   id,
   on,
   title: id,
@@ -21,28 +21,30 @@ const info = (id: string, on: ActionInfo['on'], keys: readonly string[] = []): A
   group: '',
   parameters: keys.map((key) => ({ key, title: key, help: '', type: 'text', default: 'x', max: 9 })),
 });
-const commands = (id: string, words: readonly string[], undo: readonly NodeCommand[] = []): Step => ({
+const singleCommandStep = (id: string, args: readonly string[], undo: readonly NodeCommand[] = []): Step => ({
   kind: 'commands',
   id,
   title: id,
   timeout: 1000,
-  chains: [[{ node: 'node-1', words }]],
+  chains: [[{ node: 'node-1', words: args }]],
   ...(undo.length === 0 ? {} : { undo, nothingToUndo: (output) => output.includes('not found') }),
 });
 
+/** An action with a validated setting and a step that can be undone. */
 const setAction: RecipeAction = {
-  info: info('set', 'lab', ['value']),
+  info: actionInfo('set', 'lab', ['value']),
   check: ({ settings }: Pick<ActionRequest, 'settings'>) => {
     if (settings['value'] !== 'never') return;
     throw new LabError('input/invalid', 'Never.', { field: 'settings.value', fix: 'x' });
   },
   plan: ({ settings }) => [
-    commands('set', ['set', String(settings['value'])], [{ node: 'node-1', words: ['unset'] }]),
-    commands('show', ['show']),
+    singleCommandStep('set', ['set', String(settings['value'])], [{ node: 'node-1', words: ['unset'] }]),
+    singleCommandStep('show', ['show']),
   ],
 };
+/** An action that kills a node, waits, and then runs a command. */
 const cutAction: RecipeAction = {
-  info: info('cut', 'node'),
+  info: actionInfo('cut', 'node'),
   plan: ({ node }) => [
     { kind: 'power-cut', id: 'cut', title: 'Cut', timeout: 1000, nodes: [node ?? ''] },
     {
@@ -54,33 +56,37 @@ const cutAction: RecipeAction = {
       tells: ({ name }) => name,
       script: [],
     },
-    commands('after', ['after']),
+    singleCommandStep('after', ['after']),
   ],
 };
-const say = (word: string) => on('node-1', word);
+const commandOnNode1 = (word: string) => on('node-1', word);
+/** A switchover: its `stop` step can be rolled back, but its `promote` step cannot. */
 const switchAction: RecipeAction = {
-  info: info('switch', 'lab'),
+  info: actionInfo('switch', 'lab'),
   plan: () => [
-    commandsStep('stop', 'Stop', [[say('stop')]], {
-      undo: [say('start')],
+    commandsStep('stop', 'Stop', [[commandOnNode1('stop')]], {
+      undo: [commandOnNode1('start')],
       undoAtOnce: true,
       nothingToUndo: () => false,
     }),
-    procedureStep('compare', 'Compare', (operator) => operator.run(say('compare'))),
-    commandsStep('promote', 'Promote', [[say('promote')]], {
-      noWayBack: { hadNoEffect: say('is-standby'), mustFinish: true },
+    procedureStep('compare', 'Compare', (operator) => operator.run(commandOnNode1('compare'))),
+    commandsStep('promote', 'Promote', [[commandOnNode1('promote')]], {
+      noWayBack: { hadNoEffect: commandOnNode1('is-standby'), mustFinish: true },
     }),
-    commands('follow', ['follow']),
+    singleCommandStep('follow', ['follow']),
   ],
 };
 
-const kind: NodeKind = {
+const nodeKind: NodeKind = {
   image: 'quorate/ovn:1',
   needs: [],
   pids: 10,
   networks: [{ role: 'mgmt', title: 'Management', internal: true }],
 };
-/** A recipe with two nodes and short commands. */
+/**
+ * A minimal two-node recipe for tests of runs. Its commands are placeholders such as `form` and `join`, and it has no
+ * observer.
+ */
 export const toyRecipe = defineRecipe({
   info: {
     kind: 'toy',
@@ -95,21 +101,21 @@ export const toyRecipe = defineRecipe({
   },
   image: 'ovn',
   upgrade: { image: 'ovn-next' },
-  networks: () => kind.networks,
+  networks: () => nodeKind.networks,
   deploy: ({ request, subnets, found }) => {
     const places = requestedNodes(request, found).map((node) => placeOf(node, subnets));
     return [
-      ...imageAndNetworkSteps(request, subnets, 'ovn', kind),
-      nodesStep(request, places, kind),
-      commands('form', ['form']),
+      ...imageAndNetworkSteps(request, subnets, 'ovn', nodeKind),
+      nodesStep(request, places, nodeKind),
+      singleCommandStep('form', ['form']),
     ];
   },
   addMember: ({ request, subnets, found, node }) => [
-    ...(found.nodes.some((one) => one.node === node) ? [] : [nodesStep(request, [placeOf(node, subnets)], kind)]),
-    commands('join', ['join', node]),
+    ...(found.nodes.some((one) => one.node === node) ? [] : [nodesStep(request, [placeOf(node, subnets)], nodeKind)]),
+    singleCommandStep('join', ['join', node]),
   ],
   removeMember: ({ node, force }) => [
-    commands('leave', ['leave', node, ...(force ? ['--force'] : [])]),
+    singleCommandStep('leave', ['leave', node, ...(force ? ['--force'] : [])]),
     { kind: 'remove-nodes', id: 'remove', title: 'Remove', timeout: 1000, nodes: [node] },
   ],
   actions: [setAction, cutAction, switchAction],

@@ -11,7 +11,10 @@ import type { RunsParts } from '../../../electron/core/runs/live-runs.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
 import { toyRecipe } from './toy-recipe.ts';
 
-/** The runs of a backend with a fake engine and `toyRecipe`. Its lab is `a`. */
+/**
+ * A fixture for tests of `Runs` (which executes plans) with a fake engine and `toyRecipe`. Its lab is `a`, and its
+ * methods wait until the run that they start has ended.
+ */
 export class ToyRuns {
   readonly engine = new FakeEngine();
   /** The commands that were run on nodes. */
@@ -19,8 +22,8 @@ export class ToyRuns {
   events: Omit<LabEvent, 'timestamp'>[] = [];
   /** How often terminals were closed. */
   closed = 0;
-  /** The result of each command. They succeed by default. */
-  answer: (words: string) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
+  /** Returns the result of each command line. Commands succeed by default. */
+  answer: (commandLine: string) => Partial<ExecResult> | Promise<Partial<ExecResult>> = () => ({});
   onRun: NonNullable<RunsParts['onRun']> = () => undefined;
   runs: Runs;
 
@@ -30,17 +33,17 @@ export class ToyRuns {
       this.typed.push(command.join(' '));
       return this.answer(command.join(' '));
     };
-    this.runs = this.#backend();
+    this.runs = this.#createBackend();
   }
 
-  /** Deploys the lab with these actions after the deploy. */
+  /** Deploys the lab, followed by the follow-up actions in `then`. */
   async deploy(then?: RequestInput['then']): Promise<RunView> {
     const { runId } = await this.runs.deploy({ recipe: 'toy', name: 'a', ...(then === undefined ? {} : { then }) });
     return this.runs.done(runId);
   }
 
-  async action(asked: Parameters<Runs['action']>[1]): Promise<RunView> {
-    return this.runs.done((await this.runs.action('a', asked)).runId);
+  async action(actionRequest: Parameters<Runs['action']>[1]): Promise<RunView> {
+    return this.runs.done((await this.runs.action('a', actionRequest)).runId);
   }
 
   async finish(from?: number): Promise<RunView> {
@@ -57,31 +60,31 @@ export class ToyRuns {
     return this.runs.done(runId);
   }
 
-  /** The actions after the deploy with their states, e.g. `cut node-2 done`. */
+  /** Lists the deploy's follow-up actions with their states, e.g. `cut node-2 done`. */
   async followUps(): Promise<readonly string[]> {
     const actions = await this.runs.followUps('a');
     return actions.map((one) => [one.do, ...(one.on === undefined ? [] : [one.on]), one.state].join(' '));
   }
 
   /**
-   * Deploys the lab, and kills the backend while it runs this command. The command never ends, and the next backend
-   * knows only what the engine has.
+   * Deploys the lab, and simulates a crash of the backend while it runs `commandLine`. The command never exits, and the
+   * replacement backend knows only what the engine stores.
    */
-  async killDuring(words: string, then: RequestInput['then']): Promise<void> {
+  async killDuring(commandLine: string, then: RequestInput['then']): Promise<void> {
     const reached = deferred();
-    this.answer = (now) => {
-      if (now !== words) return {};
+    this.answer = (currentLine) => {
+      if (currentLine !== commandLine) return {};
       reached.resolve();
       return new Promise<never>(() => undefined);
     };
     await this.runs.deploy({ recipe: 'toy', name: 'a', ...(then === undefined ? {} : { then }) });
     await reached.promise;
-    this.runs = this.#backend();
+    this.runs = this.#createBackend();
     this.answer = () => ({});
     this.typed = [];
   }
 
-  #backend(): Runs {
+  #createBackend(): Runs {
     const view = (name: string) =>
       ({ name, nodes: [], networks: [], databases: [], members: [], state: 'complete' }) as unknown as LabView;
     const labs: RunsDeps['labs'] = {
@@ -108,5 +111,5 @@ export class ToyRuns {
   }
 }
 
-/** The steps of a run with their states, e.g. `form done`. */
+/** Lists the steps of a run with their states, e.g. `form done`. */
 export const stepStates = (run: RunView) => run.steps.map(({ id, state }) => `${id} ${state}`);

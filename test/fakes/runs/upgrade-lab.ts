@@ -19,7 +19,7 @@ import { Runs } from '../../../electron/core/runs/runs.ts';
 const info: ActionInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };
 const file = '/data/kept';
 
-/** A node with its data in a volume. */
+/** Returns the kind of a node that runs this image and has its data in a volume. */
 export const kindOf = (image: string): NodeKind => ({
   image,
   needs: [],
@@ -83,7 +83,9 @@ const recipe = defineRecipe({
 });
 
 /**
- * A lab `a` of two nodes that can be upgraded, each with a file in its data. The action `note` ran after its deploy.
+ * A fixture for tests of upgrades: the two-node lab `a` on a fake engine. Upgrading a node replaces its container with
+ * one of the next image and reuses its volume. Each volume holds one file, so tests can check that data survives. The
+ * deploy has the follow-up action `note`.
  */
 export class UpgradeLab {
   readonly engine = new FakeEngine();
@@ -101,8 +103,8 @@ export class UpgradeLab {
         inspect: (lab) => Promise.resolve(this.#view(lab)),
         hold: () => () => undefined,
         waitFor: async (lab, unmet) => {
-          const words = unmet(this.#view(lab));
-          if (words !== null) throw new LabError('step/timeout', words);
+          const unmetCondition = unmet(this.#view(lab));
+          if (unmetCondition !== null) throw new LabError('step/timeout', unmetCondition);
         },
         setRun: () => undefined,
         record: () => undefined,
@@ -135,26 +137,28 @@ export class UpgradeLab {
     return this.runs.done(id);
   }
 
-  /** Nodes with their images and states, e.g. `node-2 toy-next running`. */
+  /** Lists the nodes with their images and states, e.g. `node-2 toy-next running`. */
   async nodes(): Promise<readonly string[]> {
     const images = await this.engine.images.list();
-    const imageOf = (name: string) =>
+    const findImageName = (name: string) =>
       images.find(({ usedBy }) => usedBy.includes(name))?.tag.replace(/quorate\/|:1/g, '');
-    return (await this.engine.list('a')).nodes.map(({ name, node, state }) => `${node} ${imageOf(name)} ${state}`);
+    return (await this.engine.list('a')).nodes.map(
+      ({ name, node, state }) => `${node} ${findImageName(name)} ${state}`,
+    );
   }
 
-  /** The content of the file in the data of a node. */
+  /** Reads the file in a node's data volume. Returns undefined if it is missing. */
   async data(node: string): Promise<string | undefined> {
     const content = await this.engine.copyFrom(await this.#id(node), file);
     return content === null ? undefined : Buffer.from(content).toString();
   }
 
-  /** Removes a container, but not its data. */
+  /** Removes a node's container, but not its volume. */
   async removeContainer(node: string): Promise<void> {
     await this.engine.nodes.remove(await this.#id(node), { keepVolumes: true });
   }
 
-  /** The states of the actions after the deploy. */
+  /** Lists the states of the deploy's follow-up actions. */
   async followUps(lab = 'a'): Promise<readonly string[]> {
     return (await this.runs.followUps(lab)).map(({ state }) => state);
   }

@@ -1,14 +1,17 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import type { Judged } from '../../../shared/verdict/judged.ts';
 
-/** A complete lab of these databases, with a running node for each copy. @param dead nodes that are stopped */
+/**
+ * Builds the input of a verdict: a fully deployed lab with these databases and one node for each replica.
+ * @param dead the nodes that are stopped; all others are running
+ */
 export function labOf(databases: readonly DatabaseView[], dead: readonly string[] = []): Judged {
   const names = [...new Set(databases.flatMap(({ replicas }) => replicas.map(({ node }) => node)))];
   const nodes = names.map((name) => ({ name, state: dead.includes(name) ? 'stopped' : 'running' }) as const);
   return { state: 'complete', nodes, databases };
 }
 
-/** The database with changes to the copies of some nodes. */
+/** Returns the database with overrides for some of its replicas, by node name. */
 export const withCopies = (
   database: DatabaseView,
   changes: Readonly<Record<string, Partial<Replica>>>,
@@ -17,7 +20,7 @@ export const withCopies = (
   replicas: database.replicas.map((one) => ({ ...one, ...changes[one.node] })),
 });
 
-/** The change for a backup that has no connection to node-1. */
+/** A replica override for a backup that has lost its replication connection to node-1. */
 export const notReplicating: Partial<Replica> = {
   sync: { from: 'tcp:172.28.31.11:6641', node: 'node-1', connected: false, behind: null, exclude: [] },
 };

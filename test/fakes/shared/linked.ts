@@ -8,19 +8,23 @@ import { markLinks } from '../../../shared/verdict/mark-links.ts';
 
 const observed = { source: 'test', observedAt: 1000, answers: true };
 
-/** A fault in both directions between two nodes, given by their numbers. Without changes it is a cut. */
+/**
+ * Builds a link fault in both directions between two nodes, given by their numbers. The default fault is a cut (100%
+ * loss).
+ */
 export const between = (a: number, b: number, fault: Partial<LinkState> = {}): readonly LinkState[] => [
   { from: `node-${a}`, to: `node-${b}`, delayMs: 0, loss: 100, ...fault },
   { from: `node-${b}`, to: `node-${a}`, delayMs: 0, loss: 100, ...fault },
 ];
 
-/** The same between each node of one side and each of the other. */
+/** Builds a partition: a link fault between each node of `side` and each node of `other`. */
 export const apart = (side: readonly number[], other: readonly number[], fault: Partial<LinkState> = {}) =>
   side.flatMap((a) => other.flatMap((b) => between(a, b, fault)));
 
 /**
- * The lab `demo` with a running node for each copy, as its view shows it with these faults in its only network.
- * @param more `entry`: the name of a load balancer. `warnings`: those of the observers
+ * Builds the view of the lab `demo`, with a running node for each replica and these link faults in its only network,
+ * including the replica marks and warnings that the faults cause.
+ * In the options, `entry` names a load balancer node to add, and `warnings` are the observers' warnings.
  */
 export function linkedLab(
   databases: readonly DatabaseView[],
@@ -28,7 +32,7 @@ export function linkedLab(
   { entry, warnings = [] }: { readonly entry?: string; readonly warnings?: readonly Warning[] } = {},
 ): LabView {
   const names = [...new Set(databases.flatMap(({ replicas }) => replicas.map(({ node }) => node)))];
-  const plain: LabView = {
+  const baseView: LabView = {
     name: 'demo',
     request: { name: 'demo', recipe: 'test', nodes: names.length, memoryMiB: 256, settings: {} },
     recipeTitle: 'Test',
@@ -36,7 +40,7 @@ export function linkedLab(
     state: 'complete',
     runId: null,
     observed: true,
-    nodes: [...names, ...(entry === undefined ? [] : [entry])].map((name, at) => ({
+    nodes: [...names, ...(entry === undefined ? [] : [entry])].map((name, index) => ({
       name,
       ...(name === entry ? { auxiliary: 'balancer', entry: true } : {}),
       id: name,
@@ -45,7 +49,7 @@ export function linkedLab(
       exitCode: null,
       ended: null,
       cut: false,
-      addresses: [{ network: 'demo-mgmt', address: `172.28.31.${11 + at}`, connected: true }],
+      addresses: [{ network: 'demo-mgmt', address: `172.28.31.${11 + index}`, connected: true }],
       services: [],
       usage: null,
       memoryLimitMiB: 256,
@@ -60,7 +64,7 @@ export function linkedLab(
     warnings,
     at: 1000,
   };
-  const known = new KnownLinks(plain);
-  const marked = { ...plain, databases: databases.map((one) => markLinks(one, known)) };
+  const known = new KnownLinks(baseView);
+  const marked = { ...baseView, databases: databases.map((one) => markLinks(one, known)) };
   return { ...marked, warnings: withLinkWarnings(marked, known) };
 }

@@ -7,14 +7,20 @@ import type {
   SwitchPort,
 } from '../../../shared/network/network.ts';
 
-/** Logical networks in the form that the backend sends. Only for tests. The id of a row is its kind and its name. */
+/**
+ * A responsive database source. This file builds OVN logical networks for tests, in the form that the backend sends.
+ * The id of each row is its kind followed by its name.
+ */
 
 const source = { answers: true, node: 'node-1', socket: '/var/run/ovn/db.sock' };
 
-/** A chassis whose node runs. */
+/** Builds a reference to a chassis whose node is running. */
 export const chassis = (node: string) => ({ chassis: node, node, runs: true });
 
-/** @param node null for an unbound port */
+/**
+ * Builds the switch port of a workload (a VM or container).
+ * @param node the node that it is bound to, or null for an unbound port
+ */
 export function workload(name: string, ip: string, node: string | null): SwitchPort {
   const mac = '02:00:00:00:00:01';
   return {
@@ -32,13 +38,13 @@ export function workload(name: string, ip: string, node: string | null): SwitchP
   };
 }
 
-/** A switch port of another type than a workload. */
+/** Builds a switch port with an OVN port type, such as `router` or `localnet`. */
 export function special(name: string, type: string, peer: string | null = null): SwitchPort {
   const options = type === 'localnet' ? { network_name: 'provider' } : {};
   return { ...workload(name, '', null), type, addresses: [], mac: null, ips: [], options, peer, state: null };
 }
 
-export function routerPort(name: string, network: string, rest: Partial<RouterPort> = {}): RouterPort {
+export function routerPort(name: string, network: string, overrides: Partial<RouterPort> = {}): RouterPort {
   const mac = '02:00:00:ff:00:01';
   return {
     id: `lrp ${name}`,
@@ -49,11 +55,14 @@ export function routerPort(name: string, network: string, rest: Partial<RouterPo
     peer: null,
     gateways: [],
     activeOn: null,
-    ...rest,
+    ...overrides,
   };
 }
 
-/** Makes a router port a gateway, which the first node has. */
+/**
+ * Returns the overrides that make a router port a gateway on these nodes, in descending priority. It is active on the
+ * first.
+ */
 export const gatewayOn = (...nodes: [string, ...string[]]): Partial<RouterPort> => ({
   gateways: nodes.map((node, index) => ({ ...chassis(node), priority: 30 - 10 * index, bfd: 'up' })),
   activeOn: chassis(nodes[0]),
@@ -62,21 +71,21 @@ export const gatewayOn = (...nodes: [string, ...string[]]): Partial<RouterPort> 
 export function switchOf(
   name: string,
   ports: readonly SwitchPort[] = [],
-  rest: Partial<LogicalSwitch> = {},
+  overrides: Partial<LogicalSwitch> = {},
 ): LogicalSwitch {
-  return { id: `ls ${name}`, name, subnets: [], ports, acls: [], loadBalancers: [], ...rest };
+  return { id: `ls ${name}`, name, subnets: [], ports, acls: [], loadBalancers: [], ...overrides };
 }
 
 export function routerOf(
   name: string,
   ports: readonly RouterPort[] = [],
-  rest: Partial<LogicalRouter> = {},
+  overrides: Partial<LogicalRouter> = {},
 ): LogicalRouter {
   const lists = { routes: [], policies: [], nat: [], loadBalancers: [] };
-  return { id: `lr ${name}`, name, enabled: true, pinnedTo: null, ports, ...lists, ...rest };
+  return { id: `lr ${name}`, name, enabled: true, pinnedTo: null, ports, ...lists, ...overrides };
 }
 
-export function aclOf(name: string, priority: number, action: string, rest: Partial<Acl> = {}): Acl {
+export function aclOf(name: string, priority: number, action: string, overrides: Partial<Acl> = {}): Acl {
   return {
     id: `acl ${name}`,
     name,
@@ -86,31 +95,35 @@ export function aclOf(name: string, priority: number, action: string, rest: Part
     afterLb: false,
     match: 'ip',
     action,
-    ...rest,
+    ...overrides,
   };
 }
 
+/** Builds a logical network from the given parts. All other lists are empty. */
 export function networkOf(parts: Partial<LogicalNetwork>): LogicalNetwork {
   const lists = { switches: [], routers: [], portGroups: [], addressSets: [], acls: [], loadBalancers: [] };
   return { ...lists, northbound: source, southbound: source, ...parts };
 }
 
-/** Routers on one provider switch, each with four switches of ten unbound ports. */
+/**
+ * Builds a multi-tenant network: this many routers on one provider switch, each with four switches of ten unbound
+ * ports.
+ */
 export function projectsOf(routers: number): LogicalNetwork {
   const numbers = Array.from({ length: routers }, (_, index) => index);
-  const four = [1, 2, 3, 4];
+  const switchNumbers = [1, 2, 3, 4];
   const ports = (r: number, s: number) =>
     Array.from({ length: 10 }, (_, p) => workload(`p${r}-${s}-${p + 11}`, `10.${r}.${s}.${p + 11}`, null));
   return networkOf({
     routers: numbers.map((r) =>
       routerOf(`r${r}`, [
-        ...four.map((s) => routerPort(`r${r}-net${s}`, `10.${r}.${s}.1/24`)),
+        ...switchNumbers.map((s) => routerPort(`r${r}-net${s}`, `10.${r}.${s}.1/24`)),
         routerPort(`r${r}-public`, `203.0.113.${r + 10}/24`, gatewayOn('node-1', 'node-2')),
       ]),
     ),
     switches: [
       ...numbers.flatMap((r) =>
-        four.map((s) =>
+        switchNumbers.map((s) =>
           switchOf(`net${r}-${s}`, [special(`net${r}-${s}-r`, 'router', `r${r}-net${s}`), ...ports(r, s)], {
             subnets: [`10.${r}.${s}.0/24`],
           }),

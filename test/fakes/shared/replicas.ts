@@ -1,8 +1,8 @@
 import type { DatabaseView, Replica } from '../../../shared/model/database.ts';
 import { replicationOf } from './traits.ts';
 
-/** A replica of `node-<n>` for tests: a follower in term 3 with server id `000<n>`, changed by `facts`. */
-export function replica(number: number, facts: Partial<Replica> = {}): Replica {
+/** Builds a replica on `node-<n>` for tests: a follower in term 3 with the server id `000<n>`, unless overridden. */
+export function replica(number: number, overrides: Partial<Replica> = {}): Replica {
   return {
     node: `node-${number}`,
     kind: 'voter',
@@ -25,55 +25,58 @@ export function replica(number: number, facts: Partial<Replica> = {}): Replica {
     source: 'test',
     observedAt: 1000,
     answers: true,
-    ...facts,
+    ...overrides,
   };
 }
 
-/** A database for tests, changed by `facts`. */
-export function database(replicas: readonly Replica[], facts: Partial<DatabaseView> = {}): DatabaseView {
+/** Builds a database view for tests: OVN Northbound with these replicas, unless overridden. */
+export function database(replicas: readonly Replica[], overrides: Partial<DatabaseView> = {}): DatabaseView {
   return {
     id: 'nb',
     title: 'OVN Northbound',
     short: 'OVN NB',
-    ...replicationOf(facts.protocol ?? 'ovsdb-raft'),
+    ...replicationOf(overrides.protocol ?? 'ovsdb-raft'),
     electionTimer: 1000,
     replicas,
-    ...facts,
+    ...overrides,
   };
 }
 
-/** The state of a voter: `up` responds, `silent` does not, `cut` responds but reaches no other voter. */
+/** The state of a voter: `up` responds, `silent` is unresponsive, and `cut` responds but reaches no other voter. */
 export type VoterCondition = 'up' | 'silent' | 'cut';
 
-/** A Raft database for tests, as its nodes report it. If `led`, the first voter that is up leads. */
+/**
+ * Builds a Raft database as its nodes report it, with one condition per node. If `hasLeader`, the first voter that is
+ * up leads.
+ */
 export function cluster(
   conditions: readonly VoterCondition[],
-  led = true,
-  facts: Partial<DatabaseView> = {},
+  hasLeader = true,
+  overrides: Partial<DatabaseView> = {},
 ): DatabaseView {
   const numbers = conditions.map((_, i) => i + 1);
   const servers = numbers.map((n) => ({ id: `000${n}`, address: `tcp:172.28.31.${10 + n}:6643`, node: `node-${n}` }));
-  const first = conditions.indexOf('up') + 1;
-  const up = (n: number) => conditions[n - 1] === 'up';
+  const leaderNumber = conditions.indexOf('up') + 1;
+  const isUp = (n: number) => conditions[n - 1] === 'up';
   return database(
     numbers.map((n) => {
       const connections = numbers
         .filter((other) => other !== n)
-        .map((other) => (up(n) && up(other) ? `->000${other}` : `(->000${other})`));
-      const leads = led && n === first;
+        .map((other) => (isUp(n) && isUp(other) ? `->000${other}` : `(->000${other})`));
+      const leads = hasLeader && n === leaderNumber;
       return replica(n, {
         answers: conditions[n - 1] !== 'silent',
         leads,
-        role: leads ? 'leader' : up(n) ? 'follower' : 'candidate',
-        kind: leads ? 'leader' : up(n) ? 'voter' : 'candidate',
-        leader: led && up(n) ? `node-${first}` : null,
-        connected: up(n),
+        role: leads ? 'leader' : isUp(n) ? 'follower' : 'candidate',
+        kind: leads ? 'leader' : isUp(n) ? 'voter' : 'candidate',
+        leader: hasLeader && isUp(n) ? `node-${leaderNumber}` : null,
+        connected: isUp(n),
         connections,
-        peers: numbers.filter((other) => other !== n && up(n) && up(other)).map((other) => `000${other}`),
+        peers: numbers.filter((other) => other !== n && isUp(n) && isUp(other)).map((other) => `000${other}`),
         servers,
       });
     }),
-    facts,
+    overrides,
   );
 }
 
@@ -84,12 +87,13 @@ export function cluster(
 export type DqliteCondition = 'up' | 'silent' | 'paused' | 'gone' | 'cut';
 
 /**
- * A dqlite database for tests, as its nodes report it. If `led`, the first voter that is up leads.
+ * Builds a dqlite database as its nodes report it, with one condition per node. If `hasLeader`, the first voter that is
+ * up leads.
  * @param roles the roles that LXD assigned; servers without one are voters
  */
 export function dqlite(
   conditions: readonly DqliteCondition[],
-  led = true,
+  hasLeader = true,
   roles: readonly string[] = [],
 ): DatabaseView {
   const role = (n: number) => roles[n - 1] ?? 'voter';
@@ -100,23 +104,23 @@ export function dqlite(
     node: `node-${n}`,
     role: role(n),
   }));
-  const first = numbers.find((n) => conditions[n - 1] === 'up' && role(n) === 'voter');
+  const leaderNumber = numbers.find((n) => conditions[n - 1] === 'up' && role(n) === 'voter');
   const kinds = { voter: 'voter', 'stand-by': 'standby', spare: 'spare' } as const;
-  const silent = { silent: 'unknown', paused: 'frozen', gone: 'gone' } as const;
+  const unresponsiveKinds = { silent: 'unknown', paused: 'frozen', gone: 'gone' } as const;
   return database(
     numbers.map((n) => {
       const condition = conditions[n - 1] ?? 'up';
       const answers = condition === 'up' || condition === 'cut';
-      const leads = led && condition === 'up' && n === first;
+      const leads = hasLeader && condition === 'up' && n === leaderNumber;
       const kind = kinds[role(n) as keyof typeof kinds];
       return replica(n, {
-        kind: leads ? 'leader' : condition === 'up' || condition === 'cut' ? kind : silent[condition],
+        kind: leads ? 'leader' : condition === 'up' || condition === 'cut' ? kind : unresponsiveKinds[condition],
         role: leads ? 'leader' : role(n),
         status: null,
         connected: null,
         leads: answers && condition !== 'cut' ? leads : null,
         votes: role(n) === 'voter',
-        leader: led && condition === 'up' && role(n) === 'voter' ? `node-${first}` : null,
+        leader: hasLeader && condition === 'up' && role(n) === 'voter' ? `node-${leaderNumber}` : null,
         index: null,
         serverId: String(n),
         clusterId: null,
@@ -133,21 +137,21 @@ export function dqlite(
 }
 
 /**
- * The state of an active-backup server. `active` and `backup` respond. `silent` was a backup; `dead` and
- * `stopped` were active. `cut` is active but disconnected.
+ * The state of an active-backup server. `active` and `backup` respond. `silent` is an unresponsive backup. `dead` (its
+ * node is gone) and `stopped` were active and do not respond. `cut` is active but disconnected.
  */
 export type SyncCondition = 'active' | 'backup' | 'silent' | 'dead' | 'stopped' | 'cut';
 
 const kinds: Partial<Record<SyncCondition, Replica['kind']>> = { dead: 'gone', silent: 'unknown', stopped: 'stopped' };
 
 /**
- * An active-backup database for tests, as its nodes report it. The backups copy from `source`, and are
- * connected and up to date.
+ * Builds an active-backup database as its nodes report it, with one condition per node. The backups replicate from the
+ * node numbered `source`, and are connected and up to date.
  */
 export function activeBackup(
   conditions: readonly SyncCondition[],
   source = 1,
-  facts: Partial<DatabaseView> = {},
+  overrides: Partial<DatabaseView> = {},
 ): DatabaseView {
   const replicas = conditions.map((condition, i) => {
     const active = ['active', 'dead', 'stopped', 'cut'].includes(condition);
@@ -173,5 +177,5 @@ export function activeBackup(
       ...(condition === 'cut' ? { cut: true as const } : {}),
     });
   });
-  return database(replicas, { protocol: 'ovsdb-sync', electionTimer: null, ...facts });
+  return database(replicas, { protocol: 'ovsdb-sync', electionTimer: null, ...overrides });
 }

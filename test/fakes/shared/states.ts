@@ -3,38 +3,41 @@ import type { Judged } from '../../../shared/verdict/judged.ts';
 import { activeBackup, cluster } from './replicas.ts';
 
 /** A healthy Raft database that node-1 leads. */
-export const threeVoters = (facts: Partial<DatabaseView> = {}) => cluster(['up', 'up', 'up'], true, facts);
+export const threeVoters = (overrides: Partial<DatabaseView> = {}) => cluster(['up', 'up', 'up'], true, overrides);
 
 /** A healthy database whose two backups follow node-1. */
-export const twoBackups = (facts: Partial<DatabaseView> = {}) => activeBackup(['active', 'backup', 'backup'], 1, facts);
+export const twoBackups = (overrides: Partial<DatabaseView> = {}) =>
+  activeBackup(['active', 'backup', 'backup'], 1, overrides);
 
 /** The healthy membership of a Pacemaker cluster of three nodes. */
-export const membership = (facts: Partial<DatabaseView> = {}) =>
-  threeVoters({ id: 'corosync', short: 'Corosync', protocol: 'corosync', ...facts });
+export const membership = (overrides: Partial<DatabaseView> = {}) =>
+  threeVoters({ id: 'corosync', short: 'Corosync', protocol: 'corosync', ...overrides });
 
-/** The change for a database whose backups Pacemaker promotes. */
+/** A database override that lets Pacemaker promote its backups. */
 export const byPacemaker = { promotedBy: 'Pacemaker' } as const;
 
-/** The change for a replica whose node is paused. */
+/** A replica override for a node that is paused. */
 export const frozen = { kind: 'frozen', answers: false } as const;
 
-/** The change for a replica whose server hangs. */
+/** A replica override for a server that hangs. */
 export const hanging = { kind: 'unknown', answers: false } as const;
 
-/** The change for a node that has no replica. */
+/** A replica override for a node that hosts no replica of the database. */
 export const noReplica = { kind: 'none', leads: null, votes: false, servers: [] } as const;
 
-/** The change for a replica that responds, but does not work. */
+/** Returns a replica override for a server that responds but cannot do its work, for this cause. */
 export const impairedBy = (cause: Impairment['cause'], message: string = cause): Partial<Replica> => ({
   impaired: { cause, message },
 });
 
-/** The change for a backup that replicates from this node, or from a virtual address. */
-export const syncFrom = (node: string | null, facts: Partial<Sync> = {}): { readonly sync: Sync } => ({
-  sync: { from: `tcp:${node ?? 'virtual'}`, node, connected: true, behind: 0, exclude: [], ...facts },
+/**
+ * Returns a replica override for a backup that replicates from this node, or from a virtual address if `node` is null.
+ */
+export const syncFrom = (node: string | null, overrides: Partial<Sync> = {}): { readonly sync: Sync } => ({
+  sync: { from: `tcp:${node ?? 'virtual'}`, node, connected: true, behind: 0, exclude: [], ...overrides },
 });
 
-/** The lab with changes to some nodes. */
+/** Returns the lab with overrides for some of its nodes, by name. */
 export const withNodes = <L extends Pick<Judged, 'nodes'>>(
   lab: L,
   changes: Readonly<Record<string, Partial<Judged['nodes'][number]>>>,

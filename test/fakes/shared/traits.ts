@@ -1,7 +1,7 @@
 import { raftWords, type Replication } from '../../../shared/model/database.ts';
 
-// Copies of the products' traits: tests of shared/ and renderer/ cannot import electron/. products/traits.test.ts
-// compares them.
+// These constants duplicate the products' replication traits, because tests of shared/ and renderer/ cannot import
+// electron/. products/traits.test.ts checks that they match the originals.
 
 export const ovsdbRaft: Replication = {
   protocol: 'ovsdb-raft',
@@ -58,9 +58,9 @@ export const streaming: Replication = {
   },
 };
 
-/** The way to replicate with this name. */
+/** Returns the replication traits of this protocol. Throws if the protocol is unknown. */
 export function replicationOf(protocol: string): Replication {
-  const found = [ovsdbRaft, ovsdbSync, corosync, dqlite, streaming].find((one) => one.protocol === protocol);
-  if (found === undefined) throw new Error(`No fake has the protocol ${protocol}.`);
-  return found;
+  const replication = [ovsdbRaft, ovsdbSync, corosync, dqlite, streaming].find((one) => one.protocol === protocol);
+  if (replication === undefined) throw new Error(`No fake has the protocol ${protocol}.`);
+  return replication;
 }

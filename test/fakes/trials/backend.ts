@@ -8,7 +8,7 @@ import type { DrillView } from '../../../shared/model/drill.ts';
 import type { ExperimentReport } from '../../../shared/model/experiment.ts';
 import type { ProofView } from '../../../shared/model/proof.ts';
 
-/** The records of open trials, without files. */
+/** An in-memory store for the records of unfinished trials, by lab. */
 export class RecordsInMemory implements RecordFiles {
   readonly byLab = new Map<string, TrialRecord>();
 
@@ -16,14 +16,17 @@ export class RecordsInMemory implements RecordFiles {
   write = async (lab: string, record: TrialRecord) => void this.byLab.set(lab, record);
   remove = async (lab: string) => void this.byLab.delete(lab);
 
-  /** Makes them the records of a process that has ended. */
+  /** Makes all records look as if the process that wrote them had exited. */
   orphan(): void {
     for (const [lab, record] of this.byLab)
       this.byLab.set(lab, { ...record, process: record.process && { ...record.process, at: 0 } });
   }
 }
 
-/** What trials have stored, without files. */
+/**
+ * An in-memory replacement for everything that trials store on disk. Tests read the results from `drills`, `reports`
+ * and `proofs`.
+ */
 export class StoresInMemory implements TrialStores {
   readonly records = new RecordsInMemory();
   readonly open = new OpenTrials(this.records);
@@ -44,8 +47,8 @@ export class StoresInMemory implements TrialStores {
   };
 }
 
-/** Runs and trials, as the workbench connects them. */
-export function runsWithTrials(parts: RunsParts, stores = new StoresInMemory()): { runs: Runs; trials: Trials } {
-  const runs = new Runs({ ...parts, trials: trialRules(stores.open, stores.turns) });
+/** Creates `Runs` and `Trials`, wired together as in the workbench. */
+export function runsWithTrials(dependencies: RunsParts, stores = new StoresInMemory()): { runs: Runs; trials: Trials } {
+  const runs = new Runs({ ...dependencies, trials: trialRules(stores.open, stores.turns) });
   return { runs, trials: new Trials(runs, stores) };
 }

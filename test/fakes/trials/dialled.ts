@@ -2,17 +2,20 @@ import type { NodeSockets } from '../../../electron/engines/nodes/node-sockets.t
 import type { Recipe } from '../../../electron/core/recipes/recipe.ts';
 import type { ClientNode } from '../../../electron/core/recipes/test-client.ts';
 
-/** The paths that a recipe's test client opens in its node. */
+/**
+ * Lists the socket paths that a recipe's canary client opens from its node when it connects to each of its remotes. No
+ * real connection is made.
+ */
 export function dialledBy({ canary }: Recipe, from: Omit<ClientNode, 'sockets' | 'exec'>): readonly string[] {
   const paths: string[] = [];
-  const none = () => {};
+  const noop = () => {};
   const open = (path: string) => {
     paths.push(path);
-    return { write: none, onText: none, onClose: none, close: none };
+    return { write: noop, onText: noop, onClose: noop, close: noop };
   };
   const exec = () => Promise.reject(new Error('This client only opens sockets.'));
   const client = canary?.client({ ...from, exec, sockets: { open } as unknown as NodeSockets });
   for (const remote of client?.remotes ?? [])
-    client?.connect(remote, { serves: none, arrived: none, ended: none }).close();
+    client?.connect(remote, { serves: noop, arrived: noop, ended: noop }).close();
   return paths;
 }

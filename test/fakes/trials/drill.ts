@@ -10,11 +10,9 @@ import { LabError } from '../../../shared/errors.ts';
 import { Clients } from '../../../electron/features/trials/clients/clients.ts';
 import { Rows } from '../../../electron/features/trials/clients/rows.ts';
 
-/**
- * Views as the observers create them: a cluster of three in which the first running node leads, or two copies
- * of which one is active.
- */
+/** Builds a lab view with one Raft database, in which the first voter that is up leads. */
 export const clusterView = (...conditions: Parameters<typeof cluster>[0]) => viewOf([cluster(conditions)]);
+/** Builds a lab view with an active-backup pair, in which only the node numbered `active` responds and is active. */
 export const pairView = (active: number | null) =>
   viewOf([
     database(
@@ -29,6 +27,7 @@ export const pairView = (active: number | null) =>
       { protocol: 'ovsdb-sync' },
     ),
   ]);
+/** Builds a minimal view of a three-node lab with these databases. The `down` nodes are stopped. */
 export const viewOf = (databases: LabView['databases'], down: readonly string[] = []) =>
   ({
     databases,
@@ -41,7 +40,7 @@ export const viewOf = (databases: LabView['databases'], down: readonly string[] 
     logical: {},
   }) as unknown as LabView;
 
-/** The clients of the trial `d1`, with servers in memory. */
+/** Creates the clients of the trial `d1`, which connect to in-memory servers. */
 export const clientsOf = (servers: TestServers, nodes: readonly string[] = [], holder?: () => string) =>
   new Clients({
     id: 'd1',
@@ -53,22 +52,24 @@ export const clientsOf = (servers: TestServers, nodes: readonly string[] = [], h
   });
 
 /**
- * A drill with servers in memory. By default it kills the leader, node-1.
- * @param holder returns the node with the moving address, if there is one
+ * Creates a failover drill against in-memory servers. By default it kills the leader, node-1. In the result, `strike`
+ * injects the fault, `see` delivers a new lab view, `arrive` reports that a workload has moved to a node, `remove`
+ * deletes the drill's rows, and `destroy` simulates the lab's removal.
+ * @param holder returns the node that holds the virtual IP address, if there is one
  */
 export function openDrill(
   servers: TestServers,
   before: LabView,
-  asked: { fault?: Fault; target?: string; limit?: number; clients?: readonly string[] } = {},
+  options: { fault?: Fault; target?: string; limit?: number; clients?: readonly string[] } = {},
   holder?: () => string,
 ) {
-  const { fault = 'kill', target = 'node-1', limit = 60 } = asked;
+  const { fault = 'kill', target = 'node-1', limit = 60 } = options;
   let sendView: (view: LabView) => void = () => {};
   let latest = before;
-  let end: (error: LabError) => void = () => {};
+  let notifyLabGone: (error: LabError) => void = () => {};
   let arrive: (name: string, node: string, at: number | null) => void = () => {};
   const breakNode = vi.fn(() => Promise.resolve(servers.of(target).die()));
-  const clients = clientsOf(servers, asked.clients, holder);
+  const clients = clientsOf(servers, options.clients, holder);
   const rows = new Rows(clients);
   const drill = new Drill(
     {
@@ -87,7 +88,7 @@ export function openDrill(
       clients,
       rows,
       watch: (onView, onGone) => {
-        end = onGone;
+        notifyLabGone = onGone;
         sendView = (view) => {
           latest = view;
           onView({ ...view, at: Date.now() });
@@ -104,7 +105,7 @@ export function openDrill(
   );
   const notes: string[] = [];
   const abort = new AbortController();
-  const task: Task = { signal: abort.signal, note: (words) => notes.push(words), changed: () => {} };
+  const task: Task = { signal: abort.signal, note: (text) => notes.push(text), changed: () => {} };
   return {
     drill,
     task,
@@ -118,18 +119,23 @@ export function openDrill(
     },
     see: (view: LabView) => sendView(view),
     arrive: (name: string, node: string) => arrive(name, node, null),
-    destroy: () => end(new LabError('input/unknown', 'a was destroyed.')),
+    destroy: () => notifyLabGone(new LabError('input/unknown', 'a was destroyed.')),
   };
 }
 
-/** Advances the time until the work has ended, with or without an error. */
-export async function finish<T>(work: Promise<T>, limit = 200_000): Promise<T> {
-  let over = false;
-  const ended = work.finally(() => (over = true));
+/**
+ * Advances the fake timers until `work` settles, and returns its result. Fails the test if that takes longer than
+ * `timeoutMs`.
+ */
+export async function finish<T>(work: Promise<T>, timeoutMs = 200_000): Promise<T> {
+  let isSettled = false;
+  const ended = work.finally(() => (isSettled = true));
   ended.catch(() => undefined);
-  for (let ms = 0; !over && ms < limit; ms += 50) await vi.advanceTimersByTimeAsync(ms === 0 ? 0 : 50);
-  expect(over).toBe(true);
+  for (let ms = 0; !isSettled && ms < timeoutMs; ms += 50) await vi.advanceTimersByTimeAsync(ms === 0 ? 0 : 50);
+  expect(isSettled).toBe(true);
   return ended;
 }
+/** Advances the fake timers. */
 export const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
+/** Returns the rows stored on one server. */
 export const rowsOf = (servers: TestServers, name: string) => servers.of(name).rows;

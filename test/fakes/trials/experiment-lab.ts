@@ -23,11 +23,14 @@ import { runsWithTrials, StoresInMemory } from './backend.ts';
 
 const names = ['node-1', 'node-2', 'node-3'];
 
-/** `rows` are `SERIES/N` for clients, and anything else for the user. `source` is null for a primary. */
+/**
+ * A simulated database server. Rows of canary clients are `SERIES/N`, and all other rows are the user's data. `source`
+ * is the node that it replicates from, or null for a primary.
+ */
 interface Server {
   rows: Set<string>;
   source: string | null;
-  /** It refuses the writes of the user. */
+  /** Whether the server is fenced, so that it refuses the user's writes. */
   isHeld?: boolean;
 }
 
@@ -40,19 +43,19 @@ function leaderless(areUp: readonly boolean[]) {
 }
 
 /**
- * The lab `a` on a fake engine: a primary and two standbys that copy it at once, as far as they reach it. Uses fake
- * timers.
+ * A fixture for tests of experiments: the lab `a` on a fake engine, with a simulated database. It has a primary and two
+ * standbys, which replicate instantly whenever they can reach it. Uses fake timers.
  */
 export class ExperimentLab {
   readonly servers = new Map<string, Server>(
     names.map((node, index) => [node, { rows: new Set(['mine']), source: index === 0 ? null : 'node-1' }]),
   );
-  /** The commands of drills that have run, and one that fails. */
+  /** The failover commands that have run, e.g. `node-2: promote`. The command named by `failing` exits with code 1. */
   readonly typed: string[] = [];
   failing = '';
-  /** Is called after each digest of a node. */
+  /** Called each time a digest of a node's data has been computed. */
   onDigest: (node: string) => void = () => undefined;
-  /** Makes it a database whose members vote, elect no leader, and all take writes. */
+  /** If true, the database is leaderless: every member accepts writes while it reaches a majority. */
   isLeaderless = false;
   readonly stores = new StoresInMemory();
   runs!: Runs;
@@ -61,12 +64,12 @@ export class ExperimentLab {
   private constructor(readonly engine: RunsOnFake['engine']) {
     this.newBackend();
     engine.onExec = ({ node: { node }, command }) => {
-      const [verb = '', keeper = null] = command;
+      const [verb = '', newSource = null] = command;
       if (verb === 'hold' || verb === 'release') this.server(node).isHeld = verb === 'hold';
       if (!['promote', 'repoint', 'follow'].includes(verb)) return {};
       this.typed.push(`${node}: ${verb}`);
       if (verb === this.failing) return { exitCode: 1 };
-      this.server(node).source = keeper;
+      this.server(node).source = newSource;
       return {};
     };
   }
@@ -78,32 +81,36 @@ export class ExperimentLab {
     return new ExperimentLab(fake.engine);
   }
 
-  /** @param steps each a step in YAML's action style */
+  /** Starts an experiment. @param steps its steps, each as the YAML of one list item */
   start(steps: readonly string[], force = false): Promise<{ readonly runId: string }> {
     const text = ['experiment: Test', 'steps:', ...steps.map((step) => `  - ${step}`)].join('\n');
     return this.trials.experiment('a', { source: { content: btoa(text), fileName: 'test.yaml' }, force });
   }
 
-  /** Lets time pass until a run has ended, or until a step with this title is running. */
+  /** Advances the fake timers until the run has ended, or until a step with this title is running. */
   async follow({ runId }: { readonly runId: string }, title?: string): Promise<RunView> {
     for (let tick = 0; tick < 3000; tick++) {
-      const seen: RunView[] = [];
-      this.runs.watch(runId, (run) => seen.push(run))();
-      const [run] = seen;
-      const isThere = run?.steps.some((step) => step.title === title && step.state === 'running') === true;
-      if (run !== undefined && (isThere || run.endedAt !== null)) return run;
+      const views: RunView[] = [];
+      this.runs.watch(runId, (run) => views.push(run))();
+      const [run] = views;
+      const hasReachedStep = run?.steps.some((step) => step.title === title && step.state === 'running') === true;
+      if (run !== undefined && (hasReachedStep || run.endedAt !== null)) return run;
       await vi.advanceTimersByTimeAsync(200);
     }
     throw new Error('The run does not end.');
   }
 
-  /** The user writes to an old primary right after each look at its data. @returns the rows that it has acknowledged */
+  /**
+   * Simulates a race during a split brain: the user writes to the old primary `node` right after each digest of its
+   * data, unless it is fenced.
+   * @returns a live list of the rows that it has acknowledged
+   */
   writeAfterEachLook(node: string): readonly string[] {
     const acknowledged: string[] = [];
-    this.onDigest = (seen) => {
+    this.onDigest = (digestedNode) => {
       const { source, isHeld, rows } = this.server(node);
       const isSplit = names.filter((one) => this.server(one).source === null).length > 1;
-      if (seen !== node || source !== null || !isSplit || isHeld === true) return;
+      if (digestedNode !== node || source !== null || !isSplit || isHeld === true) return;
       acknowledged.push(`late-${acknowledged.length}`);
       rows.add(acknowledged.at(-1) ?? '');
     };
@@ -116,7 +123,7 @@ export class ExperimentLab {
     return server;
   }
 
-  /** Cuts all links of a node, without a run. Null heals them. */
+  /** Cuts all links of a node directly in the engine, without a run. Null heals all links. */
   async isolate(node: string | null): Promise<void> {
     const roles = (await this.engine.list('a')).networks.map(({ name }) => name.slice(2));
     const pairs = names.flatMap((from) => names.map((to) => ({ from, to })));
@@ -125,7 +132,7 @@ export class ExperimentLab {
     await this.engine.links.change('a', () => links, { signal: new AbortController().signal });
   }
 
-  /** All that an experiment can leave behind. */
+  /** Returns all state that an experiment could leave behind, so that tests can check its cleanup. */
   async state() {
     const { nodes, networks } = await this.engine.list('a');
     return {
@@ -142,31 +149,32 @@ export class ExperimentLab {
     this.stores.records.orphan();
     const labs = polledLabs(this.engine, () => this.#view());
     const tag = async (name: string) => `quorate/${name}:1`;
-    const own = new Map([['ovn-raft', this.#recipe()]]);
+    const testRecipes = new Map([['ovn-raft', this.#recipe()]]);
     const images = { tag, ensure: tag };
     Object.assign(
       this,
-      runsWithTrials({ engine: this.engine, labs, images, recipes: own, closeTerminals: () => 0 }, this.stores),
+      runsWithTrials({ engine: this.engine, labs, images, recipes: testRecipes, closeTerminals: () => 0 }, this.stores),
     );
   }
 
   #recipe(): Recipe {
-    const action = (id: string, run: (asked: NodeActionRequest) => unknown, more: object = {}) =>
+    const action = (id: string, run: (request: NodeActionRequest) => unknown, infoOverrides: object = {}) =>
       nodeAction({
-        info: { id, title: `${id} NODE`, help: '', group: '', parameters: [forceParameter], ...more },
-        plan: (asked) => [procedureStep(id, id, async () => (await run(asked), ''))],
+        info: { id, title: `${id} NODE`, help: '', group: '', parameters: [forceParameter], ...infoOverrides },
+        plan: (request) => [procedureStep(id, id, async () => (await run(request), ''))],
       });
     const promote = async ({ node }: NodeActionRequest) => {
-      for (const other of await this.#reached(node)) this.server(other).source = other === node ? null : node;
+      for (const other of await this.#listReachable(node)) this.server(other).source = other === node ? null : node;
     };
-    const rejoin = (asked: NodeActionRequest) => {
-      const keeper = names.find((node) => node !== asked.node && this.server(node).source === null) ?? '';
-      const only = [...this.server(asked.node).rows].filter((row) => !this.server(keeper).rows.has(row));
-      const losses = only.length === 0 ? [] : [{ what: `${asked.node} has ${only.length} rows`, instead: '' }];
-      acceptLosses(losses, consentTo('rejoin', asked), null);
-      this.server(asked.node).source = keeper;
+    const rejoin = (request: NodeActionRequest) => {
+      const survivor = names.find((node) => node !== request.node && this.server(node).source === null) ?? '';
+      const missingRows = [...this.server(request.node).rows].filter((row) => !this.server(survivor).rows.has(row));
+      const losses =
+        missingRows.length === 0 ? [] : [{ what: `${request.node} has ${missingRows.length} rows`, instead: '' }];
+      acceptLosses(losses, consentTo('rejoin', request), null);
+      this.server(request.node).source = survivor;
     };
-    const heirOf = ({ target }: { target: string }) =>
+    const findCandidate = ({ target }: { target: string }) =>
       this.server(target).source === null && !this.isLeaderless
         ? (names.find((node) => node !== target) ?? null)
         : null;
@@ -174,8 +182,8 @@ export class ExperimentLab {
       ...recipeOf(recipes, { recipe: 'ovn-raft' }),
       copies: () => ({
         lacks: async (_operator, { source, keeper }) => {
-          const only = [...this.server(source).rows].filter((row) => !this.server(keeper).rows.has(row));
-          return only.length === 0 ? null : `${keeper} lacks ${only.length} rows`;
+          const missingRows = [...this.server(source).rows].filter((row) => !this.server(keeper).rows.has(row));
+          return missingRows.length === 0 ? null : `${keeper} lacks ${missingRows.length} rows`;
         },
       }),
       actions: [
@@ -187,12 +195,15 @@ export class ExperimentLab {
         database: 'nb',
         client: ({ node }) => this.#client(node),
         killServer: (node) => ({ node, words: [] }),
-        heir: heirOf,
+        heir: findCandidate,
         promote: (drill): NodeCommand[] => {
-          const heir = heirOf(drill);
-          const others = names.filter((node) => node !== heir && node !== drill.target);
-          if (heir === null) return [];
-          return [{ node: heir, words: ['promote'] }, ...others.map((node) => ({ node, words: ['repoint', heir] }))];
+          const candidate = findCandidate(drill);
+          const others = names.filter((node) => node !== candidate && node !== drill.target);
+          if (candidate === null) return [];
+          return [
+            { node: candidate, words: ['promote'] },
+            ...others.map((node) => ({ node, words: ['repoint', candidate] })),
+          ];
         },
         rejoin: ({ target }, [first]) => (first === undefined ? [] : [{ node: target, words: ['follow', first.node] }]),
         byHand: {
@@ -213,8 +224,8 @@ export class ExperimentLab {
     return { ...recipe, canary: { database, client, killServer } };
   }
 
-  /** The running nodes that this one reaches, including itself. None if it is down. */
-  async #reached(node: string): Promise<readonly string[]> {
+  /** Lists the running nodes that `node` can reach, including itself. The list is empty if it is down. */
+  async #listReachable(node: string): Promise<readonly string[]> {
     const { nodes, networks } = await this.engine.list('a');
     const links = networks.flatMap(({ links: all = [] }) => all.map((link) => ({ ...link, network: '' })));
     const up = nodes.filter(({ state }) => state === 'running').map((one) => one.node);
@@ -226,7 +237,7 @@ export class ExperimentLab {
 
   async #replicate(): Promise<void> {
     for (const [node, server] of this.servers)
-      if (server.source !== null && (await this.#reached(node)).includes(server.source))
+      if (server.source !== null && (await this.#listReachable(node)).includes(server.source))
         server.rows = new Set(this.server(server.source).rows);
   }
 
@@ -261,35 +272,37 @@ export class ExperimentLab {
     return {
       remotes: names.map((node) => ({ address: node, node })),
       connect: ({ address }, events) => {
-        void this.#reached(from).then((all) => (all.includes(address) ? events.serves('standalone') : events.ended()));
+        void this.#listReachable(from).then((all) =>
+          all.includes(address) ? events.serves('standalone') : events.ended(),
+        );
         return this.#connection(from, address);
       },
     };
   }
 
   #connection(from: string, node: string): Connection {
-    const ask = async <T>(writes: boolean, work: (rows: Set<string>) => T): Promise<T> => {
-      if (!(await this.#reached(from)).includes(node)) throw new LabError('source/silent', 'no answer');
+    const query = async <T>(isWrite: boolean, work: (rows: Set<string>) => T): Promise<T> => {
+      if (!(await this.#listReachable(from)).includes(node)) throw new LabError('source/silent', 'no answer');
       if (this.isLeaderless) {
-        if ((await this.#reached(node)).length < 2) throw new LabError('source/unreadable', 'no quorum');
+        if ((await this.#listReachable(node)).length < 2) throw new LabError('source/unreadable', 'no quorum');
         const { rows } = this.server('node-1');
         for (const server of this.servers.values()) server.rows = rows;
         return work(rows);
       }
-      if (writes && this.server(node).source !== null) throw new LabError('source/unreadable', 'read-only');
+      if (isWrite && this.server(node).source !== null) throw new LabError('source/unreadable', 'read-only');
       await this.#replicate();
       const result = work(this.server(node).rows);
-      if (writes) await this.#replicate();
+      if (isWrite) await this.#replicate();
       return result;
     };
     const records = (rows: Set<string>) => [...rows].filter((row) => row.includes('/')).map((row) => row.split('/'));
     return {
-      mark: (series) => ask(true, (rows) => void rows.add(`${series}/mark`)),
-      write: (series, n) => ask(true, (rows) => rows.has(`${series}/mark`) && rows.add(`${series}/${n}`).size > 0),
-      read: (series, n) => ask(false, (rows) => rows.has(`${series}/${n}`)),
-      list: () => ask(false, (rows) => bySeries(records(rows).map(([series = '', n]) => [series, n]))),
+      mark: (series) => query(true, (rows) => void rows.add(`${series}/mark`)),
+      write: (series, n) => query(true, (rows) => rows.has(`${series}/mark`) && rows.add(`${series}/${n}`).size > 0),
+      read: (series, n) => query(false, (rows) => rows.has(`${series}/${n}`)),
+      list: () => query(false, (rows) => bySeries(records(rows).map(([series = '', n]) => [series, n]))),
       cleanUp: (all) =>
-        ask(true, (rows) => records(rows).forEach((row) => all.includes(row[0] ?? '') && rows.delete(row.join('/')))),
+        query(true, (rows) => records(rows).forEach((row) => all.includes(row[0] ?? '') && rows.delete(row.join('/')))),
       close: () => undefined,
     };
   }

@@ -14,18 +14,21 @@ import type { Trials } from '../../../electron/features/trials/trials.ts';
 import { runsWithTrials, StoresInMemory } from './backend.ts';
 
 /**
- * The lab `a` with three voters on a fake engine, whose views follow its nodes. The test decides what its clients get.
- * Needs fake timers.
+ * A fixture for tests of proofs: the lab `a` with three voters on a fake engine. Its views reflect which nodes are
+ * running, and the test decides how its clients' requests end. Uses fake timers.
  */
 export class ProvedLab {
-  /** The numbers of the writes, by series. */
+  /** The sequence numbers of the stored writes, by series. */
   readonly rows = new Map<string, Set<number>>();
-  /** What becomes of a request while these nodes are down. By default, it works while two are up. */
+  /**
+   * Decides the outcome of a request from the node `from` while the nodes `down` are down. By default, it succeeds
+   * while at least two nodes are up, and otherwise times out.
+   */
   answer: (down: readonly string[], from: string) => 'works' | 'refused' | 'silent' = (down) =>
     down.length > 1 ? 'silent' : 'works';
-  /** Changes what is observed. */
+  /** Lets a test modify every view of the lab. */
   observe: (view: LabView) => LabView = (view) => view;
-  /** Changes that further, for a look with observers of its own. */
+  /** Additionally modifies the view of an inspection with `afresh`, which starts new observers. */
   observeAfresh: (view: LabView) => LabView = (view) => view;
   readonly stores = new StoresInMemory();
   runs!: Runs;
@@ -42,14 +45,14 @@ export class ProvedLab {
     return new ProvedLab(fake.engine);
   }
 
-  /** Lets time pass until a run has ended, or until a step of it is running. */
+  /** Advances the fake timers until the run has ended, or until the step with this id is running. */
   async follow({ runId }: { readonly runId: string }, step?: string): Promise<RunView> {
     for (let tick = 0; tick < 3000; tick++) {
-      const seen: RunView[] = [];
-      this.runs.watch(runId, (run) => seen.push(run))();
-      const [run] = seen;
-      const isThere = run?.steps.some(({ id, state }) => id === step && state === 'running') === true;
-      if (run !== undefined && (isThere || run.endedAt !== null)) return run;
+      const views: RunView[] = [];
+      this.runs.watch(runId, (run) => views.push(run))();
+      const [run] = views;
+      const hasReachedStep = run?.steps.some(({ id, state }) => id === step && state === 'running') === true;
+      if (run !== undefined && (hasReachedStep || run.endedAt !== null)) return run;
       await vi.advanceTimersByTimeAsync(500);
     }
     throw new Error('The run does not end.');
@@ -72,23 +75,23 @@ export class ProvedLab {
       client: ({ node }: ClientNode) => this.#client(node),
       killServer: (node: string) => ({ node, words: [] }),
     };
-    const own = new Map([['ovn-raft', { ...recipeOf(recipes, { recipe: 'ovn-raft' }), canary }]]);
+    const testRecipes = new Map([['ovn-raft', { ...recipeOf(recipes, { recipe: 'ovn-raft' }), canary }]]);
     Object.assign(
       this,
       runsWithTrials(
-        { engine: this.engine, labs, images: { tag, ensure: tag }, recipes: own, closeTerminals: () => 0 },
+        { engine: this.engine, labs, images: { tag, ensure: tag }, recipes: testRecipes, closeTerminals: () => 0 },
         this.stores,
       ),
     );
   }
 
-  async #down(): Promise<readonly string[]> {
+  async #listDownNodes(): Promise<readonly string[]> {
     const up = (await this.nodes()).filter(({ state }) => state === 'running').map(({ node }) => node);
     return ['node-1', 'node-2', 'node-3'].filter((node) => !up.includes(node));
   }
 
   async #view(): Promise<LabView> {
-    const down = (await this.#down()).map((node) => Number(node.slice(-1)));
+    const down = (await this.#listDownNodes()).map((node) => Number(node.slice(-1)));
     const leader = down.length > 1 ? null : down.includes(1) ? 2 : 1;
     const fate: Shape['fate'] = Object.fromEntries(down.map((number) => [number, 'killed']));
     return this.observe(labView({ name: 'a', nodes: 3, fate, leaders: { cluster: leader, nb: leader, sb: leader } }));
@@ -96,19 +99,19 @@ export class ProvedLab {
 
   #client(from: string): TestClient {
     const { rows } = this;
-    const ask = async <T>(work: () => T): Promise<T> => {
-      const answer = this.answer(await this.#down(), from);
-      if (answer === 'works') return work();
-      throw answer === 'refused'
+    const query = async <T>(work: () => T): Promise<T> => {
+      const outcome = this.answer(await this.#listDownNodes(), from);
+      if (outcome === 'works') return work();
+      throw outcome === 'refused'
         ? new LabError('source/unreadable', 'read-only')
         : new LabError('source/silent', 'timed out');
     };
     const connection: Connection = {
-      mark: (series) => ask(() => void rows.set(series, rows.get(series) ?? new Set())),
-      write: (series, n) => ask(() => rows.get(series)?.add(n) !== undefined),
-      read: (series, n) => ask(() => rows.get(series)?.has(n) === true),
-      list: () => ask(() => new Map(rows)),
-      cleanUp: (all) => ask(() => all.forEach((series) => rows.delete(series))),
+      mark: (series) => query(() => void rows.set(series, rows.get(series) ?? new Set())),
+      write: (series, n) => query(() => rows.get(series)?.add(n) !== undefined),
+      read: (series, n) => query(() => rows.get(series)?.has(n) === true),
+      list: () => query(() => new Map(rows)),
+      cleanUp: (seriesIds) => query(() => seriesIds.forEach((series) => rows.delete(series))),
       close: () => undefined,
     };
     return {

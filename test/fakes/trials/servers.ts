@@ -2,6 +2,7 @@ import type { Json, TextStream } from '../../../shared/ovsdb/session.ts';
 import { connectOvsdb } from '../../../electron/products/ovn/client/connection.ts';
 import type { TestClient } from '../../../electron/core/recipes/test-client.ts';
 
+/** A row on a fake server, reduced to its `external_ids`. */
 export interface StoredRow {
   readonly [id: string]: string;
 }
@@ -12,7 +13,10 @@ interface Operation {
   readonly row?: { readonly external_ids: readonly ['map', readonly (readonly [string, string])[]] };
 }
 
-/** Fake servers of one database. One leads, and its rows are copied to the others, except to those that are `alone`. */
+/**
+ * In-memory OVSDB servers of one database, for tests of trials. A transaction on one server is replicated at once to
+ * the others, except to or from those that are `alone`.
+ */
 export class TestServers {
   readonly #servers: ReadonlyMap<string, TestServer>;
 
@@ -32,9 +36,9 @@ export class TestServers {
   }
 
   /**
-   * A client that knows all servers.
-   * @param holder returns the server with a moving address, which is then the only one it knows
-   * @param from its node
+   * Creates a canary client that knows the addresses of all servers.
+   * @param holder returns the server that holds the virtual IP address. If given, the client knows only that address
+   * @param from the node that the client runs on
    */
   client(holder?: () => string, from?: string): TestClient {
     return {
@@ -46,7 +50,7 @@ export class TestServers {
     };
   }
 
-  /** Changes the leader. Null: there is none. */
+  /** Makes this server the leader. With null, there is no leader. */
   lead(name: string | null): void {
     for (const server of this.all) server.become(server.name === name);
   }
@@ -55,14 +59,14 @@ export class TestServers {
 class TestServer {
   rows: StoredRow[] = [];
   leads = false;
-  /** Accepts requests but does not respond. */
+  /** If true, the server accepts requests but does not respond. */
   silent = false;
-  #held: (() => void)[] | null = null;
-  /** Refuses connections. Open ones were closed. */
+  #deferredResponses: (() => void)[] | null = null;
+  /** If true, the server has died: it has closed its connections and refuses new ones. */
   #gone = false;
-  /** Refuses writes, like a backup. */
+  /** If true, the server refuses writes, like a backup. */
   readOnly = false;
-  /** Does not exchange rows with other servers. */
+  /** If true, the server does not replicate to or from other servers. */
   alone = false;
   #isCutOff = false;
   #clients = new Set<{ send(message: Json): void; end(reason: string): void }>();
@@ -80,17 +84,17 @@ class TestServer {
   }
 
   /**
-   * Does not respond to transactions until {@link release}, like a member of a cluster without a leader.
-   * Responds to everything else.
+   * Defers the responses to transactions until {@link release}, like a member of a cluster without a leader. Other
+   * requests are not affected.
    */
   hold(): void {
-    this.#held = [];
+    this.#deferredResponses = [];
   }
 
   release(): void {
-    const held = this.#held ?? [];
-    this.#held = null;
-    for (const answer of held) answer();
+    const held = this.#deferredResponses ?? [];
+    this.#deferredResponses = null;
+    for (const respond of held) respond();
   }
 
   become(leads: boolean): void {
@@ -103,20 +107,20 @@ class TestServer {
   }
 
   /**
-   * Gives up its connections without a word, like a server behind a partition. A client only finds out when it sends
-   * something.
+   * Drops all connections without notifying the clients, like a server behind a partition. A client only finds out when
+   * it sends something.
    */
   forgetClients(): void {
     this.#clients.clear();
   }
 
-  /** From now on, only clients on its own node reach it. */
+  /** Partitions the server: it stops replicating, and only clients on its own node reach it. */
   cutOff(): void {
     this.alone = true;
     this.#isCutOff = true;
   }
 
-  /** @param from the node of the client */
+  /** Opens a JSON-RPC connection to this server. @param from the node that the client runs on */
   connect(from?: string): TextStream {
     let onText: (text: string) => void = () => {};
     const onClose: ((reason: string) => void)[] = [];
@@ -135,11 +139,11 @@ class TestServer {
     return {
       write: (text) => {
         const { id, method, params } = JSON.parse(text) as { id: number; method: string; params: Json[] };
-        const answer = () => client.send({ id, result: this.#answer(method, params), error: null });
+        const respond = () => client.send({ id, result: this.#handleRequest(method, params), error: null });
         if (this.silent || this.#gone || (this.#isCutOff && from !== this.name)) return;
         if (!this.#clients.has(client)) return queueMicrotask(() => client.end('Connection reset by peer'));
-        if (this.#held !== null && method === 'transact') this.#held.push(answer);
-        else answer();
+        if (this.#deferredResponses !== null && method === 'transact') this.#deferredResponses.push(respond);
+        else respond();
       },
       onText: (listener) => (onText = listener),
       onClose: (listener) => onClose.push(listener),
@@ -147,7 +151,7 @@ class TestServer {
     };
   }
 
-  #answer(method: string, params: readonly Json[]): Json {
+  #handleRequest(method: string, params: readonly Json[]): Json {
     if (method === 'monitor_cond')
       return {
         Database: {
@@ -169,8 +173,8 @@ class TestServer {
   }
 
   #run({ op, where = [], row }: Operation): Json {
-    const asked = where.flatMap(([, , [, entries]]) => entries);
-    const matches = (stored: StoredRow) => asked.every(([key, value]) => stored[key] === value);
+    const requiredEntries = where.flatMap(([, , [, entries]]) => entries);
+    const matches = (stored: StoredRow) => requiredEntries.every(([key, value]) => stored[key] === value);
     if (op === 'wait') return this.rows.some(matches) ? {} : { error: 'timed out', details: 'until condition not met' };
     if (op === 'select')
       return { rows: this.rows.filter(matches).map((stored) => ({ external_ids: ['map', Object.entries(stored)] })) };
