@@ -70,9 +70,9 @@ export class Sessions {
     const { walkthrough, shipped } = withinRights(file, confirmed);
     if (walkthrough === null) return null;
     this.close(lab);
-    const keep = (next: Progress) => this.deps.progress.keep(name, next);
+    const saveProgress = (next: Progress) => this.deps.progress.keep(name, next);
     const session = new Session(
-      { ...this.deps, keep },
+      { ...this.deps, keep: saveProgress },
       {
         name,
         lab,

@@ -32,14 +32,14 @@ const nodeFieldPattern = /^(?:nodes|members|.*\.(?:leader|node|replicas|on))$/;
  */
 export function whyNotFindable(
   path: string,
-  reading: Pick<Reading, 'nodes' | 'recipe' | 'recipes'>,
+  context: Pick<Reading, 'nodes' | 'recipe' | 'recipes'>,
 ): readonly [string, string] | null {
   const fix = 'E.g. `databases.nb.quorum.leader`, or `databases.nb.replicas[leads=false]` for the first of a list.';
   const condition = parsePlainPath(path);
   if (condition === null) return [`"${path}" is not a field of the lab.`, fix];
   const field = condition.path.map(({ name }) => name).join('.');
   return (
-    whyNoField(condition, reading) ?? (nodeFieldPattern.test(field) ? null : [`"${path}" does not name a node.`, fix])
+    whyNoField(condition, context) ?? (nodeFieldPattern.test(field) ? null : [`"${path}" does not name a node.`, fix])
   );
 }
 

@@ -9,36 +9,36 @@ import type { Reading } from './reading.ts';
 import { checksOf, questionsOf } from '../tasks.ts';
 
 /** Converts the Markdown nodes inside a quote or a list item to walkthrough blocks. */
-function readNodes(nodes: readonly RootContent[], reading: Reading): readonly Block[] {
-  return readBlocks(withFolds(nodes, reading.problems), reading);
+function readNodes(nodes: readonly RootContent[], context: Reading): readonly Block[] {
+  return readBlocks(withFolds(nodes, context.problems), context);
 }
 
 /**
  * Converts the Markdown content of a walkthrough step to the blocks that the app shows: paragraphs, commands, checks,
- * questions, hints and so on. Problems are reported to `reading.problems`.
+ * questions, hints and so on. Problems are reported to `context.problems`.
  */
-export function readBlocks(contents: readonly Content[], reading: Reading): readonly Block[] {
+export function readBlocks(contents: readonly Content[], context: Reading): readonly Block[] {
   return contents.flatMap((node): readonly Block[] => {
     switch (node.type) {
       case 'paragraph':
-        return readParagraph(node, reading);
+        return readParagraph(node, context);
       case 'heading':
-        return [{ type: 'heading', content: readInline(node.children, reading) }];
+        return [{ type: 'heading', content: readInline(node.children, context) }];
       case 'code':
-        return readFence(node, reading);
+        return readFence(node, context);
       case 'pre':
         return [{ type: 'sample', text: node.text }];
       case 'fold':
-        return [readFold(node, reading)];
+        return [readFold(node, context)];
       case 'blockquote':
-        return [{ type: 'quote', blocks: readNodes(node.children, reading) }];
+        return [{ type: 'quote', blocks: readNodes(node.children, context) }];
       case 'table':
-        return [readTable(node, reading)];
+        return [readTable(node, context)];
       case 'list':
-        return hasBoxes(node) ? readBoxes(node, reading) : [readList(node, reading)];
+        return hasBoxes(node) ? readBoxes(node, context) : [readList(node, context)];
       case 'footnoteDefinition': {
         const label: Block = { type: 'paragraph', content: [{ type: 'text', text: `[${node.label ?? ''}]` }] };
-        return [{ type: 'quote', blocks: [label, ...readNodes(node.children, reading)] }];
+        return [{ type: 'quote', blocks: [label, ...readNodes(node.children, context)] }];
       }
       default:
         return [];
@@ -50,22 +50,22 @@ export function readBlocks(contents: readonly Content[], reading: Reading): read
  * Converts a paragraph. An inline command in Killercoda's syntax, `` `ls`{{exec}} ``, becomes a command block after the
  * paragraph.
  */
-function readParagraph({ children, position }: Paragraph, reading: Reading): readonly Block[] {
+function readParagraph({ children, position }: Paragraph, context: Reading): readonly Block[] {
   const commands: Block[] = [];
   const phrases = children.map((node, index): PhrasingContent => {
     const code = children[index - 1];
     if (node.type !== 'text' || code?.type !== 'inlineCode') return node;
     const [mark, action = ''] = /^\{\{([^{}]*)\}\}/.exec(node.value) ?? [];
     if (mark === undefined) return node;
-    commands.push(...readMarkedCommand(code.value, action.trim(), (code.position ?? position)?.start, reading));
+    commands.push(...readMarkedCommand(code.value, action.trim(), (code.position ?? position)?.start, context));
     return { ...node, value: node.value.slice(mark.length) };
   });
-  const content = readInline(phrases, reading);
+  const content = readInline(phrases, context);
   const plainText = wordsOf(content).trim();
   const [command] = commands;
   if (command?.type === 'command' && command.text === plainText) return commands;
-  if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText) && looksLikeCommand(plainText, reading))
-    reading.problems.warn(
+  if (commands.length === 0 && /^(?:node-\d+|\S+@\S+)?\$ /.test(plainText) && looksLikeCommand(plainText, context))
+    context.problems.warn(
       position?.start,
       'This looks like a command, but it is only text.',
       'Put it in a fence that names its node, e.g. ```bash node-1.',
@@ -74,29 +74,29 @@ function readParagraph({ children, position }: Paragraph, reading: Reading): rea
 }
 
 /** Converts a `<details>` element to a hint, or to a solution if its summary says so. */
-function readFold({ summary, children, at }: Fold, reading: Reading): Block {
-  const title = wordsOf(readInline(summary, reading)).trim();
-  const blocks = readBlocks(children, reading);
+function readFold({ summary, children, at }: Fold, context: Reading): Block {
+  const title = wordsOf(readInline(summary, context)).trim();
+  const blocks = readBlocks(children, context);
   const fix = 'Move it before or after the `<details>`.';
   for (const { line } of checksOf(blocks))
-    reading.problems.add({ line, column: 1 }, 'A check cannot be folded away in `<details>`.', fix);
-  if (questionsOf(blocks).length > 0) reading.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
+    context.problems.add({ line, column: 1 }, 'A check cannot be folded away in `<details>`.', fix);
+  if (questionsOf(blocks).length > 0) context.problems.add(at, 'A question cannot be folded away in `<details>`.', fix);
   // oxlint-disable-next-line quorate/own-words -- the words of the author
   const type = !/^hint/i.test(title) && /solution|answer/i.test(title) ? 'solution' : 'hint';
   return title.toLowerCase() === type ? { type, blocks } : { type, title: title === '' ? 'Details' : title, blocks };
 }
 
-function readTable({ children }: Table, reading: Reading): Block {
-  const [head = [], ...rows] = children.map((row) => row.children.map((cell) => readInline(cell.children, reading)));
+function readTable({ children }: Table, context: Reading): Block {
+  const [head = [], ...rows] = children.map((row) => row.children.map((cell) => readInline(cell.children, context)));
   return { type: 'table', head, rows };
 }
 
-function readList({ children, ordered, start }: List, reading: Reading): Block {
-  for (const item of children) warnOfMissingBox(item, reading);
+function readList({ children, ordered, start }: List, context: Reading): Block {
+  for (const item of children) warnOfMissingBox(item, context);
   return {
     type: 'list',
     ordered: ordered === true,
     ...(typeof start === 'number' && start !== 1 ? { start } : {}),
-    items: children.map((item) => readNodes(item.children, reading)),
+    items: children.map((item) => readNodes(item.children, context)),
   };
 }

@@ -18,19 +18,19 @@ export const hasBoxes = ({ children }: List): boolean => children.some(({ checke
  * Converts a Markdown list with checkboxes to walkthrough blocks. A group of items with an `[x]` among them is a
  * multiple-choice question; all other items are checks.
  */
-export function readBoxes({ children }: List, reading: Reading): readonly Block[] {
+export function readBoxes({ children }: List, context: Reading): readonly Block[] {
   for (const item of children) {
     const at = item.position?.start;
-    reading.boxes.add(at?.line ?? 0);
-    if (typeof item.checked !== 'boolean') reading.problems.add(at, 'This item has no `[ ]`, unlike the others.');
+    context.boxes.add(at?.line ?? 0);
+    if (typeof item.checked !== 'boolean') context.problems.add(at, 'This item has no `[ ]`, unlike the others.');
   }
   const items = children.filter(({ checked }) => typeof checked === 'boolean');
   return splitIntoGroups(items).map((group): Block => {
     if (group.some(endsInCondition) || !group.some(({ checked }) => checked === true))
-      return { type: 'checks', checks: group.flatMap((item) => readCheck(item, reading)) };
+      return { type: 'checks', checks: group.flatMap((item) => readCheck(item, context)) };
     if (group.length === 1)
-      reading.problems.warn(group[0]?.position?.start, 'This is read as a question with only one answer.');
-    return { type: 'question', id: reading.nextId('question'), choices: group.map((one) => readChoice(one, reading)) };
+      context.problems.warn(group[0]?.position?.start, 'This is read as a question with only one answer.');
+    return { type: 'question', id: context.nextId('question'), choices: group.map((one) => readChoice(one, context)) };
   });
 }
 
@@ -86,29 +86,29 @@ function endsInCondition(item: ListItem): boolean {
 }
 
 /** Warns of a list item that looks like a check but has no checkbox. */
-export function warnOfMissingBox(item: ListItem, reading: Reading): void {
+export function warnOfMissingBox(item: ListItem, context: Reading): void {
   if (!endsInCondition(item)) return;
   const message = 'This item ends in a condition, but it is not checked.';
-  reading.problems.warn(item.position?.start, message, 'To make it a check, begin it with `- [ ] `.');
+  context.problems.warn(item.position?.start, message, 'To make it a check, begin it with `- [ ] `.');
 }
 
-function requireSingleParagraph(item: ListItem, reading: Reading): void {
+function requireSingleParagraph(item: ListItem, context: Reading): void {
   if (item.children.length === 1 && item.children[0]?.type === 'paragraph') return;
   const fix = 'Move what is indented below it out of the list.';
-  reading.problems.add(item.position?.start, 'This item must be one paragraph.', fix);
+  context.problems.add(item.position?.start, 'This item must be one paragraph.', fix);
 }
 
 /**
  * Converts one choice of a question. The text after its first colon is the explanation that is shown once it is chosen.
  */
-function readChoice(item: ListItem, reading: Reading): Choice {
-  requireSingleParagraph(item, reading);
+function readChoice(item: ListItem, context: Reading): Choice {
+  requireSingleParagraph(item, context);
   const [first] = item.children;
-  const content = readInline(first?.type === 'paragraph' ? first.children : [], reading);
+  const content = readInline(first?.type === 'paragraph' ? first.children : [], context);
   const right = item.checked === true;
   const last = getPhrases(item).at(-1);
   if (last?.type === 'inlineCode' && content.length > 1 && looksLikeCondition(last.value))
-    reading.problems.warn(
+    context.problems.warn(
       item.position?.start,
       'This is read as an answer to a question, so its condition is not checked.',
       'If it is a check, put a sentence between it and the answers.',
@@ -127,15 +127,15 @@ function capitalised([first, ...rest]: readonly Inline[]): readonly Inline[] {
   return [{ type: 'text', text: first.text.charAt(0).toUpperCase() + first.text.slice(1) }, ...rest];
 }
 
-function readCheck(item: ListItem, reading: Reading): readonly Check[] {
-  const { problems } = reading;
-  requireSingleParagraph(item, reading);
+function readCheck(item: ListItem, context: Reading): readonly Check[] {
+  const { problems } = context;
+  requireSingleParagraph(item, context);
   const phrases = getPhrases(item);
   const itemPosition = item.position?.start;
   const last = phrases.at(-1);
   if (last?.type !== 'inlineCode') {
     const fix = 'End it with one, e.g. `members.node-2`. For a question, mark the right answer with `[x]`.';
-    if (listCodeSpans(readInline(phrases, reading)).some(looksLikeCondition))
+    if (listCodeSpans(readInline(phrases, context)).some(looksLikeCondition))
       problems.add(itemPosition, 'The condition of a check must be at its end, and plain code.');
     else problems.add(itemPosition, 'This check has no condition.', fix);
     return [];
@@ -154,17 +154,17 @@ function readCheck(item: ListItem, reading: Reading): readonly Check[] {
     const fix = 'Write a check for each of them.';
     problems[isJoined ? 'add' : 'warn'](earlierCode.position?.start, 'Only the last condition of a check counts.', fix);
   }
-  const content = readInline(descriptionNodes, reading);
+  const content = readInline(descriptionNodes, context);
   if (wordsOf(content).trim() === '') problems.add(itemPosition, 'This check does not say what is to be reached.');
   const at = last.position?.start;
   checkCondition(
     last.value,
-    reading,
+    context,
     (...why) => problems.add(at, ...why),
     (...why) => problems.warn(at, ...why),
   );
   return [
-    { id: reading.nextId('check'), content: trimEnd(content), condition: last.value, line: itemPosition?.line ?? 1 },
+    { id: context.nextId('check'), content: trimEnd(content), condition: last.value, line: itemPosition?.line ?? 1 },
   ];
 }
 
@@ -180,24 +180,24 @@ function trimEnd(content: readonly Inline[]): readonly Inline[] {
 }
 
 /** Validates the condition of a check, and reports errors through `add` and doubts through `warn`. */
-function checkCondition(text: string, reading: Reading, add: Add, warn: Add): void {
+function checkCondition(text: string, context: Reading, add: Add, warn: Add): void {
   const condition = readCondition(text);
   if (typeof condition === 'string') return add(condition);
   if (condition.kind === 'command') {
-    refuseUnknownWord(condition.node, reading, add);
+    refuseUnknownWord(condition.node, context, add);
     for (const { why } of whyNotTypable(condition.command)) add(...why);
     const { bare, missing } = scanShell(condition.command);
     if (bare.trim() === '') warn('This command is a comment, so the check is always done.');
     else if (missing !== null) add(`This command lacks ${missing}.`);
-    else if (isSql(condition.command, '', reading))
+    else if (isSql(condition.command, '', context))
       add(
         'This is SQL, but a shell would run it.',
-        `Pass it to ${sqlClientOf(reading)?.program ?? 'the client of a database'}.`,
+        `Pass it to ${sqlClientOf(context)?.program ?? 'the client of a database'}.`,
       );
     return;
   }
-  const why = whyNoField(condition, reading) ?? whyNeverTrue(condition, reading);
+  const why = whyNoField(condition, context) ?? whyNeverTrue(condition, context);
   if (why !== null) return add(...why);
-  const doubt = whyAlwaysTrue(condition, reading) ?? whyUnlikely(condition, reading);
+  const doubt = whyAlwaysTrue(condition, context) ?? whyUnlikely(condition, context);
   if (doubt !== null) warn(...doubt);
 }

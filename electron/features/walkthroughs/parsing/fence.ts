@@ -18,34 +18,34 @@ export const isRun = (action: string | undefined): boolean => /^exec(?:ute)?\b/.
  * `quorate` instead of a node, it is one of Quorate's own commands. With neither, it is only shown, unless the front
  * matter names a default node.
  */
-export function readFence(fence: Code, reading: Reading): readonly Block[] {
-  const { problems, markdown, defaultNode } = reading;
+export function readFence(fence: Code, context: Reading): readonly Block[] {
+  const { problems, markdown, defaultNode } = context;
   const { start: at = { line: 1, column: 1 }, end = at } = fence.position ?? {};
   const text = fence.value;
   const sample = [{ type: 'sample', text }] as const;
   const fenceMarker = /^(?:`{3,}|~{3,})/.exec(markdown.lines[at.line - 1]?.slice(at.column - 1) ?? '')?.[0];
-  if (fenceMarker !== undefined && !isClosed(fence, fenceMarker, reading)) return sample;
+  if (fenceMarker !== undefined && !isClosed(fence, fenceMarker, context)) return sample;
   const info = readFenceWords(
     `${fence.lang ?? ''} ${fence.meta ?? ''}`.trim(),
     (...why) => problems.add(at, ...why),
     (...why) => problems.warn(at, ...why),
   );
   const source: Omit<Asked, 'on'> = { ...info, text, at, firstLine: at.line + 1, isGuess: false };
-  if (info.on !== null) return readCommands({ ...source, on: info.on }, reading);
+  if (info.on !== null) return readCommands({ ...source, on: info.on }, context);
   const action = markdown.actions.get(end.line);
-  if (isRun(action) || info.save !== null || info.fails || info.volatile) return parseOnDefaultNode(source, reading);
+  if (isRun(action) || info.save !== null || info.fails || info.volatile) return parseOnDefaultNode(source, context);
   const { language } = info;
   const isCommand =
     isShell(language) ||
-    (isSqlLanguage(language, reading) && sqlClientOf(reading) !== null) ||
+    (isSqlLanguage(language, context) && sqlClientOf(context) !== null) ||
     (language === '' && hasPrompt(text));
   if (action !== undefined || text.trim() === '') return sample;
   if (isCommand && defaultNode !== null && fenceMarker !== undefined)
-    return parseOnDefaultNode({ ...source, isGuess: true }, reading);
+    return parseOnDefaultNode({ ...source, isGuess: true }, context);
   // An indented block has no language, so its text decides whether it is a command.
-  if (fenceMarker === undefined && defaultNode !== null && looksLikeCommand(text, reading))
-    return parseOnDefaultNode({ ...source, firstLine: at.line, isGuess: true }, reading);
-  if (isCommand || (language === '' && looksLikeCommand(text, reading))) {
+  if (fenceMarker === undefined && defaultNode !== null && looksLikeCommand(text, context))
+    return parseOnDefaultNode({ ...source, firstLine: at.line, isGuess: true }, context);
+  if (isCommand || (language === '' && looksLikeCommand(text, context))) {
     const defaultNodeHint = defaultNode === null && isCommand ? ', or add `node: node-1` to the front matter' : '';
     const fix = `To run it, begin it with \`\`\`${language || 'bash'} node-1${defaultNodeHint}. To only show it, with \`\`\`text.`;
     problems.warn(at, 'This block names no node, so it is only shown.', fix);
@@ -61,21 +61,21 @@ export function readMarkedCommand(
   text: string,
   action: string,
   at: TextPosition = { line: 1, column: 1 },
-  reading: Reading,
+  context: Reading,
 ): readonly Block[] {
   return isRun(action)
-    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at, firstLine: at.line, isGuess: false }, reading)
+    ? parseOnDefaultNode({ ...emptyFenceInfo, text, at, firstLine: at.line, isGuess: false }, context)
     : [];
 }
 
 /**
  * Converts commands that name no node. They run on the front matter's default node, unless they begin with `quorate`.
  */
-function parseOnDefaultNode(source: Omit<Asked, 'on'>, reading: Reading): readonly Block[] {
-  const on = /^(?:\$ )?quorate /.test(source.text) ? 'quorate' : reading.defaultNode;
-  if (on !== null) return readCommands({ ...source, on }, reading);
+function parseOnDefaultNode(source: Omit<Asked, 'on'>, context: Reading): readonly Block[] {
+  const on = /^(?:\$ )?quorate /.test(source.text) ? 'quorate' : context.defaultNode;
+  if (on !== null) return readCommands({ ...source, on }, context);
   const fix = 'Write it in a fence that begins with ```bash node-1, or add `node: node-1` to the front matter.';
-  reading.problems.add(source.at, 'This command names no node.', fix);
+  context.problems.add(source.at, 'This command names no node.', fix);
   return [];
 }
 

@@ -23,25 +23,25 @@ export function readLink(
   url: string,
   content: readonly Inline[],
   at: TextPosition | undefined,
-  reading: Reading,
+  context: Reading,
 ): readonly Inline[] {
   if (isWeb(url)) return [{ type: 'link', url, content: withoutLinks(content) }];
   if (!url.startsWith('#')) return content;
   const id = url.slice(1);
-  const targets = listPointerTargets(reading);
+  const targets = listPointerTargets(context);
   const to = targets.get(id);
   if (to !== undefined) return [{ type: 'pointer', to, content: withoutLinks(content) }];
   const anchors = [...targets.keys()];
   const suggestion = didYouMean(id, anchors);
-  if (reading.recipe === null || (suggestion === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id)))
+  if (context.recipe === null || (suggestion === null && !/^(?:node|leader|database)-\w+$|^\$/.test(id)))
     return content;
-  const isHeading = reading.markdown.lines.some((line) => line.startsWith('#') && anchorOf(line) === id);
+  const isHeading = context.markdown.lines.some((line) => line.startsWith('#') && anchorOf(line) === id);
   const fix =
     suggestion === null ? `Available: ${anchors.map((one) => `#${one}`).join(', ')}.` : `Did you mean #${suggestion}?`;
   // Only an unknown node or variable is an error. Other names may be meant as anchors in the page, e.g.
   // `#database-setup`.
   const report = /^(?:node-\d+$|\$)/.test(id) ? 'add' : 'warn';
-  if (!isHeading) reading.problems[report](at, `"${url}" is nothing on the screen.`, fix);
+  if (!isHeading) context.problems[report](at, `"${url}" is nothing on the screen.`, fix);
   return content;
 }
 

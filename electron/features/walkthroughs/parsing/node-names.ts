@@ -21,11 +21,11 @@ export function whyNoNode(node: string, { nodes, recipe }: Pick<Reading, 'nodes'
  * Reports the node of a code block if the lab does not have it. A role is not accepted, because the terminal of a
  * command must be known before it runs.
  */
-export function refuseUnknownNode(node: string, reading: Reading, add: Add): void {
-  const why = whyNoNode(node, reading);
+export function refuseUnknownNode(node: string, context: Reading, add: Add): void {
+  const why = whyNoNode(node, context);
   if (why === null) return;
   const findHint = 'Give its node a name with `find:` in the front matter, and write that name here, e.g. `$leader`.';
-  if (isRole(node, reading)) add(`A block needs the name of a node, and "${node}" is a role.`, findHint);
+  if (isRole(node, context)) add(`A block needs the name of a node, and "${node}" is a role.`, findHint);
   else add(...why);
 }
 
@@ -34,14 +34,14 @@ export const isRole = (word: string, { recipe }: Pick<Reading, 'recipe'>): boole
   roleOf(word, recipe?.databases) !== undefined;
 
 /** Like {@link validateNodeName}, for places where a role can stand for the node. */
-export function whyNoNodeOrRole(word: string, reading: Pick<Reading, 'nodes' | 'recipe'>): Why | null {
-  const why = isRole(word, reading) ? null : whyNoNode(word, reading);
-  return why && [why[0], `${why[1] ?? ''} Its roles are ${offeredWords(reading.recipe?.databases ?? []).join(', ')}.`];
+export function whyNoNodeOrRole(word: string, context: Pick<Reading, 'nodes' | 'recipe'>): Why | null {
+  const why = isRole(word, context) ? null : whyNoNode(word, context);
+  return why && [why[0], `${why[1] ?? ''} Its roles are ${offeredWords(context.recipe?.databases ?? []).join(', ')}.`];
 }
 
 /** Reports a word that is neither a node nor a role of the lab. */
-export function refuseUnknownWord(word: string, reading: Reading, add: Add): void {
-  const why = whyNoNodeOrRole(word, reading);
+export function refuseUnknownWord(word: string, context: Reading, add: Add): void {
+  const why = whyNoNodeOrRole(word, context);
   if (why !== null) add(...why);
 }
 

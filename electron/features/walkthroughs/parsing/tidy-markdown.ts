@@ -81,12 +81,12 @@ export function tidyMarkdown(
       const message = `This paragraph has more than ${maxInlineMarkers} brackets, stars and the like.`;
       return { line: index + 1, column: 1, message, fix: 'Split it with empty lines.' };
     }
-    const rest = line.slice(prefix.length);
+    const content = line.slice(prefix.length);
     if (action !== undefined) {
       actions.set(index + 1, action);
       lines[index] = line.slice(0, line.indexOf('{{'));
-    } else if (is === 'text' && layoutHtml.test(rest) && rest.lastIndexOf('<') < rest.lastIndexOf('>'))
-      lines[index] = prefix + wrapHtmlLine(rest);
+    } else if (is === 'text' && layoutHtml.test(content) && content.lastIndexOf('<') < content.lastIndexOf('>'))
+      lines[index] = prefix + wrapHtmlLine(content);
   }
   return { text: lines.join('\n'), actions };
 }

@@ -89,8 +89,8 @@ function maskSecrets(commands: readonly Deed[]): readonly DraftCommand[] {
   const names = new Map<string, string>();
   for (const [index, command] of masked.entries()) {
     const text = command.text.replaceAll(tokenPattern, (secret) => {
-      const known = names.get(secret);
-      if (known !== undefined) return `$${known}`;
+      const existingName = names.get(secret);
+      if (existingName !== undefined) return `$${existingName}`;
       const name = names.size === 0 ? 'token' : `token${names.size + 1}`;
       names.set(secret, name);
       const producerIndex = masked.findLastIndex(

@@ -205,8 +205,8 @@ export class LabShell {
 
   async #findNode(name: string): Promise<FoundNode> {
     const { nodes, missing } = await this.deps.engine.list(this.lab);
-    const found = nodes.find(({ node }) => node === name);
-    if (found !== undefined) return found;
+    const container = nodes.find(({ node }) => node === name);
+    if (container !== undefined) return container;
     if (missing.length > 0) throw new LabError('engine/unreachable', missing.join('\n'));
     throw unknownNode(this.lab, name, nodes);
   }

@@ -6,8 +6,9 @@ import { replaceLab } from './replace-lab.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
 /**
- * Does with a lab what one of Quorate's own commands does. Returns when it is done.
- * @param onRun gets each run, except those of drills and experiments, which have their own panels
+ * Performs a Quorate command of a walkthrough, such as `quorate kill`, through the backend's calls. Resolves when it is
+ * done.
+ * @param onRun receives each run that it starts, except those of drills and experiments, which have their own panels
  * @throws LabError as the command would
  */
 export async function performAction(
@@ -17,40 +18,42 @@ export async function performAction(
   signal: AbortSignal,
   onRun?: Parameters<typeof replaceLab>[4],
 ): Promise<void> {
-  const done = async ({ runId }: { readonly runId: string }) => {
+  const awaitRun = async ({ runId }: { readonly runId: string }) => {
     if (action.verb !== 'drill' && action.verb !== 'experiment') onRun?.(`Changing ${lab}`, runId);
     await waitForRun(client, runId, signal);
   };
   switch (action.verb) {
     case 'node': {
-      // The guard has to know that no node stays.
+      // Stop the whole lab in one call, so that the guard knows that no node stays running.
       if (action.node === null && action.action === 'stop') return client.call('lab.act', { lab, action: 'stop' });
-      const nodes = action.node === null ? await nodesOf(client, lab) : [action.node];
+      const nodes = action.node === null ? await listNodeNames(client, lab) : [action.node];
       await Promise.all(nodes.map((node) => client.call('node.act', { lab, node, action: action.action })));
       return;
     }
     case 'disk': {
-      const nodes = action.node === null ? await nodesOf(client, lab) : [action.node];
-      return done(
+      const nodes = action.node === null ? await listNodeNames(client, lab) : [action.node];
+      return awaitRun(
         await client.call('disk.break', { lab, nodes: [...nodes], fault: action.fault, force: action.force }),
       );
     }
     case 'add-member':
-      return done(await client.call('member.add', { lab }));
+      return awaitRun(await client.call('member.add', { lab }));
     case 'remove-member':
-      return done(await client.call('member.remove', { lab, node: action.node, force: action.force }));
+      return awaitRun(await client.call('member.remove', { lab, node: action.node, force: action.force }));
     case 'replace-member':
-      return done(await client.call('member.replace', { lab, node: action.node, force: action.force }));
+      return awaitRun(await client.call('member.replace', { lab, node: action.node, force: action.force }));
     case 'do': {
       const { id, node, settings } = action;
-      return done(await client.call('lab.action', { lab, action: id, settings, ...(node === null ? {} : { node }) }));
+      return awaitRun(
+        await client.call('lab.action', { lab, action: id, settings, ...(node === null ? {} : { node }) }),
+      );
     }
     case 'deploy':
       return replaceLab(client, lab, action.needs, signal, onRun);
     case 'capture':
       return client.call('capture.start', { lab, ...action.request }, signal);
     case 'drill':
-      return done(await client.call('lab.drill', { lab, ...action.asked }));
+      return awaitRun(await client.call('lab.drill', { lab, ...action.asked }));
     case 'link':
       return void (await client.call('links.set', { lab, links: [...action.links], seconds: action.seconds }, signal));
     case 'partition': {
@@ -60,40 +63,40 @@ export async function performAction(
     case 'heal':
       return void (await client.call('links.heal', { lab }, signal));
     case 'experiment':
-      return done(await client.call('lab.experiment', { lab, source: action.source, force: false }));
+      return awaitRun(await client.call('lab.experiment', { lab, source: action.source, force: false }));
     default:
       assertNever(action);
   }
 }
 
 /**
- * An action with the nodes that its roles mean now. Drills and partitions look theirs up themselves, in the database
- * that they are about.
- * @param say gets a sentence for each role
+ * Returns the action with roles such as `leader` replaced by the nodes that have them now. Drills and partitions are
+ * left unchanged, because they resolve roles themselves in the database that they target.
+ * @param report receives a sentence for each resolved role
  * @throws LabError as the command would
  */
 export async function withNodesMeant(
   client: Pick<Client, 'call'>,
   lab: string,
   action: LabAction,
-  say: (sentence: string) => void,
+  report: (sentence: string) => void,
   signal: AbortSignal,
 ): Promise<LabAction> {
-  const meant = (...words: string[]) => nodesMeant(client, { lab, words }, say, signal);
+  const resolveRoles = (...nodesOrRoles: string[]) => nodesMeant(client, { lab, words: nodesOrRoles }, report, signal);
   if (action.verb === 'capture')
-    return { ...action, request: { ...action.request, nodes: [...(await meant(...action.request.nodes))] } };
+    return { ...action, request: { ...action.request, nodes: [...(await resolveRoles(...action.request.nodes))] } };
   if (action.verb === 'link') {
-    // The second link, if there is one, is the way back.
-    const [a = '', b = ''] = await meant(...action.links.slice(0, 1).flatMap(({ from, to }) => [from, to]));
-    const ends = (at: number) => (at === 0 ? { from: a, to: b } : { from: b, to: a });
-    return { ...action, links: action.links.map((link, at) => ({ ...link, ...ends(at) })) };
+    // The second link, if there is one, is the reverse direction of the first.
+    const [a = '', b = ''] = await resolveRoles(...action.links.slice(0, 1).flatMap(({ from, to }) => [from, to]));
+    const getEndpoints = (index: number) => (index === 0 ? { from: a, to: b } : { from: b, to: a });
+    return { ...action, links: action.links.map((link, index) => ({ ...link, ...getEndpoints(index) })) };
   }
   if (!('node' in action) || action.node === null) return action;
-  const [node = action.node] = await meant(action.node);
+  const [node = action.node] = await resolveRoles(action.node);
   return { ...action, node };
 }
 
-async function nodesOf(client: Pick<Client, 'call'>, lab: string): Promise<readonly string[]> {
+async function listNodeNames(client: Pick<Client, 'call'>, lab: string): Promise<readonly string[]> {
   const { nodes } = await client.call('lab.inspect', { lab });
   return nodes.map(({ name }) => name);
 }

@@ -3,8 +3,8 @@ import type { LabNeeds } from '../../../../shared/walkthrough/walkthrough.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
 /**
- * Destroys a lab, and deploys a new one with the same name.
- * @param onRun gets each run, and what it does
+ * Destroys a walkthrough's lab, and deploys a new one with the same name.
+ * @param onRun receives a description and the ID of each run
  * @throws LabError of the run that failed
  */
 export async function replaceLab(
@@ -14,7 +14,8 @@ export async function replaceLab(
   signal: AbortSignal,
   onRun: (message: string, runId: string) => void = () => undefined,
 ): Promise<void> {
-  // A new lab that is refused, e.g. because its recipe is not approved, must not cost the old one.
+  // Validate the new lab first, so that the old one is kept if the new one is refused, e.g. because its recipe is not
+  // approved.
   await client.call('lab.check', needs);
   const removing = await client.call('lab.destroy', { lab });
   onRun(`Removing ${lab}`, removing.runId);

@@ -1,12 +1,16 @@
 import { LabError, toWireError, type WireError } from '../../../../shared/errors.ts';
 import type { WalkthroughWork } from '../../../../shared/walkthrough/view.ts';
 
-/** Says what is being done. */
+/** Reports the current activity of a walkthrough session to its view. */
 export type Say = (message: string, runId?: string, terminal?: WalkthroughWork['terminal']) => void;
 
-export type Act = (say: Say, stopped: AbortSignal) => Promise<void>;
+/** A long operation of a session on its lab: a deployment, a jump to a step, or solving a step. */
+export type Act = (reportProgress: Say, stopped: AbortSignal) => Promise<void>;
 
-/** What a walkthrough is doing with its lab, one thing at a time, and what last went wrong. */
+/**
+ * Runs the long operations of a walkthrough session, one at a time, and keeps the current activity and the last error
+ * for the view.
+ */
 export class SessionWork {
   #current: WalkthroughWork | null = null;
   #failure: { readonly error: WireError; readonly kind?: WalkthroughWork['kind'] } | null = null;
@@ -22,18 +26,22 @@ export class SessionWork {
     return this.#failure?.error ?? null;
   }
 
-  /** @param act its signal fires at {@link stop} @throws LabError 'lab/busy', or what `act` throws */
-  async run(kind: WalkthroughWork['kind'], act: Act): Promise<void> {
+  /**
+   * Runs an operation.
+   * @param operation its signal is aborted by {@link stop}
+   * @throws LabError 'lab/busy' if another one is running, or what `operation` throws
+   */
+  async run(kind: WalkthroughWork['kind'], operation: Act): Promise<void> {
     if (this.#current !== null) throw new LabError('lab/busy', `The walkthrough is busy: ${this.#current.message}.`);
-    const say: Say = (message, runId, terminal) => {
+    const reportProgress: Say = (message, runId, terminal) => {
       this.#current = { kind, message, runId: runId ?? null, ...(terminal === undefined ? {} : { terminal }) };
       this.onChange();
     };
     this.#failure = null;
     this.#stopping = new AbortController();
-    say('');
+    reportProgress('');
     try {
-      await act(say, this.#stopping.signal);
+      await operation(reportProgress, this.#stopping.signal);
     } catch (thrown) {
       const error = toWireError(thrown);
       if (error.code !== 'cancelled') this.#failure = { error, kind };
@@ -48,14 +56,14 @@ export class SessionWork {
     this.#stopping.abort();
   }
 
-  /** Shows a failure of something that nobody waits for. */
+  /** Shows the error of a background task that no caller awaits. */
   fail(error: WireError): void {
     this.#failure = { error };
     this.onChange();
   }
 
-  /** @param of only if that kind of work failed */
-  forgetError(of?: WalkthroughWork['kind']): void {
-    if (of === undefined || this.#failure?.kind === of) this.#failure = null;
+  /** Clears the last error. @param kind if given, only an error of this kind of work is cleared */
+  forgetError(kind?: WalkthroughWork['kind']): void {
+    if (kind === undefined || this.#failure?.kind === kind) this.#failure = null;
   }
 }

@@ -13,7 +13,7 @@ import { StepSnapshots } from './step-snapshots.ts';
 import { commandsOf } from '../tasks.ts';
 
 export interface SessionDeps extends StepCommandsDeps {
-  /** Stores how far the user is. */
+  /** Stores the user's progress. */
   readonly keep: (progress: Progress) => Promise<void>;
 }
 
@@ -23,15 +23,18 @@ export interface SessionStart {
   readonly walkthrough: Walkthrough;
   readonly shipped: boolean;
   /**
-   * The conditions whose commands the user has confirmed. Null if none has to be confirmed, because the file is part of
-   * Quorate.
+   * The conditions whose commands the user has confirmed. Null if none needs confirmation, because the file is shipped
+   * with Quorate.
    */
   readonly confirmed: readonly string[] | null;
-  /** Null for a start from the first step. */
+  /** The stored progress to resume, or null to start at the first step. */
   readonly progress: Progress | null;
 }
 
-/** A walkthrough in a lab. Its checks run while it has watchers. */
+/**
+ * One open walkthrough in one lab. It tracks the current step with its commands, checks and answers, stores the
+ * progress, and publishes a view. Checks are only evaluated while the view has watchers.
+ */
 export class Session {
   readonly nodes: StepNodes;
   readonly commands: StepCommands;
@@ -43,11 +46,11 @@ export class Session {
   readonly #checks: StepChecks;
   readonly #work = new SessionWork(() => this.#notify());
   #problems: readonly Problem[] = [];
-  #at: number;
-  /** The target of the last jump. The lab has the changes of all steps before it. */
-  #reached: number;
+  #stepIndex: number;
+  /** The index of the step that the last jump went to. The lab has the changes of all steps before it. */
+  #lastJumpTarget: number;
   #hasEnded = false;
-  #finding: AbortController | null = null;
+  #nodeLookup: AbortController | null = null;
 
   constructor(
     private readonly deps: SessionDeps,
@@ -56,16 +59,16 @@ export class Session {
     const { progress, walkthrough, lab } = start;
     const { client } = deps;
     this.nodes = new StepNodes({ client, lab }, walkthrough, progress?.found);
-    const place = () => ({ steps: this.walkthrough.steps, at: this.#at });
-    this.commands = new StepCommands(lab, deps, place, () => this.#onCommand());
+    const getPosition = () => ({ steps: this.walkthrough.steps, at: this.#stepIndex });
+    this.commands = new StepCommands(lab, deps, getPosition, () => this.#onCommand());
     this.shell = this.commands.shell;
     this.snapshots = new StepSnapshots({ client, shell: this.shell }, () => this.walkthrough);
     this.#done = new Set(progress?.done);
-    this.#reached = progress?.reached ?? 0;
+    this.#lastJumpTarget = progress?.reached ?? 0;
     this.#answers = new Answers(progress?.answers);
     const mayRun = (condition: string) => start.confirmed?.includes(condition) !== false;
     this.#checks = new StepChecks({ client, commands: this.commands, mayRun }, () => this.#onCheck());
-    this.#at = indexIn(walkthrough, progress?.step, progress?.at ?? 0);
+    this.#stepIndex = findStepIndex(walkthrough, progress?.step, progress?.at ?? 0);
   }
 
   get name(): string {
@@ -77,7 +80,7 @@ export class Session {
   }
 
   get at(): number {
-    return this.#at;
+    return this.#stepIndex;
   }
 
   get walkthrough(): Walkthrough {
@@ -85,19 +88,20 @@ export class Session {
   }
 
   get step(): WalkthroughStep {
-    const step = this.walkthrough.steps[this.#at];
-    if (step === undefined) throw new LabError('internal', `There is no step ${this.#at}.`);
+    const step = this.walkthrough.steps[this.#stepIndex];
+    if (step === undefined) throw new LabError('internal', `There is no step ${this.#stepIndex}.`);
     return step;
   }
 
-  /** Calls back with the current view, then each new one. Returns a function that stops this. */
+  /** Calls `onView` with the current view, and again after each change. Returns a function that unsubscribes. */
   watch(onView: (view: WalkthroughView) => void): () => void {
     this.#watchers.add(onView);
     if (this.#watchers.size === 1) {
       this.#startChecks();
       void this.snapshots.refresh().then(
         () => this.#notify(),
-        // Without an engine there are no snapshots to offer. Every other part says that it is missing.
+        // Ignore the error: without an engine there are no snapshots to offer, and the rest of the screen reports the
+        // missing engine.
         () => undefined,
       );
     }
@@ -116,16 +120,16 @@ export class Session {
       name,
       shipped,
       title: walkthrough.title,
-      at: this.#at,
+      at: this.#stepIndex,
       step,
-      steps: walkthrough.steps.map((one, index) => this.#progressOf(one, index)),
+      steps: walkthrough.steps.map((one, index) => this.#getStepProgress(one, index)),
       firstNode: commands.current.find((one) => one.node !== null && !commands.states.isDone(one))?.node ?? null,
       checks: this.#checks.views,
       commands: Object.fromEntries(commands.current.map((command) => [command.id, commands.view(command)])),
       answers: this.#answers.of(step),
       complete: this.#isComplete(),
       missed: walkthrough.steps.flatMap((one, index) => (this.#isMissed(one, index) ? [index] : [])),
-      waiting: this.nodes.lacks(this.#at),
+      waiting: this.nodes.lacks(this.#stepIndex),
       end: this.#hasEnded ? { learned: walkthrough.learned ?? [], next: nextInCourse(name) } : null,
       work: this.#work.current,
       error: this.#work.error,
@@ -141,26 +145,26 @@ export class Session {
     return this.#watchers.size > 0;
   }
 
-  /** Shows another step. @throws LabError 'input/invalid' if there is no such step */
+  /** Shows another step, without changing the lab. @throws LabError 'input/invalid' if there is no such step */
   show(index: number): void {
     if (this.walkthrough.steps[index] === undefined)
       throw new LabError('input/invalid', `There is no step ${index + 1}.`, { field: 'step' });
-    this.#turnTo(index, false);
+    this.#switchTo(index, false);
   }
 
-  /** Shows the end. */
+  /** Shows the final page of the walkthrough. */
   finish(): void {
-    this.#turnTo(this.#at, true);
+    this.#switchTo(this.#stepIndex, true);
   }
 
-  #turnTo(index: number, hasEnded: boolean): void {
-    const isLeft = hasEnded || index !== this.#at;
-    if (isLeft && this.#isComplete()) this.#done.add(this.step.id);
+  #switchTo(index: number, hasEnded: boolean): void {
+    const leavesStep = hasEnded || index !== this.#stepIndex;
+    if (leavesStep && this.#isComplete()) this.#done.add(this.step.id);
     if (this.#work.current?.kind === 'jump') {
       this.#checks.forget();
-      this.#reached = index;
+      this.#lastJumpTarget = index;
     }
-    this.#at = index;
+    this.#stepIndex = index;
     this.#hasEnded = hasEnded;
     this.#work.forgetError();
     this.#saveProgress();
@@ -168,10 +172,13 @@ export class Session {
     this.#notify();
   }
 
-  /** Resolves when the nodes that the current step names are known. @throws LabError 'step/timeout', 'cancelled' */
+  /**
+   * Resolves when the current step's `find` variables, such as `$leader`, have been resolved to nodes.
+   * @throws LabError 'step/timeout', 'cancelled'
+   */
   async ready(signal: AbortSignal): Promise<void> {
-    if (!this.nodes.lacks(this.#at)) return;
-    await this.nodes.find(this.#at, signal);
+    if (!this.nodes.lacks(this.#stepIndex)) return;
+    await this.nodes.find(this.#stepIndex, signal);
     if (signal.aborted) throw new LabError('cancelled', 'Cancelled.');
     this.#saveProgress();
     this.#startChecks();
@@ -184,13 +191,16 @@ export class Session {
     this.#notify();
   }
 
-  /** Does something with the lab, one thing at a time, and shows what. @throws LabError 'lab/busy' */
-  async work(kind: WalkthroughWork['kind'], act: Act): Promise<void> {
-    this.#finding?.abort();
+  /**
+   * Runs a long operation on the lab, and shows its progress in the view.
+   * @throws LabError 'lab/busy' if another one is running
+   */
+  async work(kind: WalkthroughWork['kind'], operation: Act): Promise<void> {
+    this.#nodeLookup?.abort();
     try {
-      await this.#work.run(kind, act);
+      await this.#work.run(kind, operation);
     } finally {
-      if (this.nodes.lacks(this.#at) && this.#work.error === null) this.#startChecks();
+      if (this.nodes.lacks(this.#stepIndex) && this.#work.error === null) this.#startChecks();
     }
   }
 
@@ -198,11 +208,14 @@ export class Session {
     this.#work.stop();
   }
 
-  /** Called when the file has changed. @param walkthrough null if it has mistakes now */
+  /**
+   * Switches to the new version after the file has changed.
+   * @param walkthrough null if the file has validation errors, which keeps the old version
+   */
   replace(walkthrough: Walkthrough | null, problems: readonly Problem[]): void {
     this.#problems = problems;
     if (walkthrough !== null && JSON.stringify(walkthrough) !== JSON.stringify(this.nodes.written)) {
-      this.#at = indexIn(walkthrough, this.step.id, this.#at);
+      this.#stepIndex = findStepIndex(walkthrough, this.step.id, this.#stepIndex);
       this.nodes.written = walkthrough;
       this.#startChecks();
     }
@@ -216,11 +229,11 @@ export class Session {
     this.#stopChecks();
   }
 
-  /** Begins to ask the checks of the current step, instead of those of the previous one. */
+  /** Starts evaluating the checks of the current step, instead of those of the previous one. */
   #startChecks(): void {
     this.#stopChecks();
     if (!this.isWatched || this.#hasEnded) return;
-    if (this.nodes.lacks(this.#at)) this.#findNodes();
+    if (this.nodes.lacks(this.#stepIndex)) this.#findNodes();
     else this.#checks.ask(this.step);
   }
 
@@ -239,44 +252,51 @@ export class Session {
     this.#notify();
   }
 
-  /** Nodes are not looked up while the lab is deployed or restored: others would have their parts afterwards. */
+  /**
+   * Resolves the step's `find` variables in the background. It does nothing while the lab is being deployed or
+   * restored, because other nodes may have those roles afterwards.
+   */
   #findNodes(): void {
     if (this.isWorking) return;
-    const { signal } = (this.#finding = new AbortController());
+    const { signal } = (this.#nodeLookup = new AbortController());
     this.ready(signal).catch((thrown: unknown) => {
       if (!signal.aborted) this.#work.fail(toWireError(thrown));
     });
   }
 
   #stopChecks(): void {
-    this.#finding?.abort();
+    this.#nodeLookup?.abort();
     this.#checks.stop();
   }
 
   #isComplete(): boolean {
-    // A jump takes the lab through states that can fulfil a check, e.g. one without a majority.
+    // No step is complete during a jump, which takes the lab through states that can satisfy a check by accident, e.g.
+    // one without a majority.
     if (this.#work.current?.kind === 'jump') return false;
-    return this.#answers.areRight(this.step) && !this.nodes.lacks(this.#at) && this.#checks.areDone(this.step);
+    return this.#answers.areRight(this.step) && !this.nodes.lacks(this.#stepIndex) && this.#checks.areDone(this.step);
   }
 
+  /** Whether the learner has skipped this step although it has commands, so that the lab lacks its changes. */
   #isMissed({ id, blocks }: WalkthroughStep, index: number): boolean {
-    return index >= this.#reached && index < this.#at && !this.#done.has(id) && commandsOf(blocks).length > 0;
+    return (
+      index >= this.#lastJumpTarget && index < this.#stepIndex && !this.#done.has(id) && commandsOf(blocks).length > 0
+    );
   }
 
-  #progressOf({ id, title }: WalkthroughStep, index: number): StepProgress {
-    const isPast = index < this.#at || this.#hasEnded;
+  #getStepProgress({ id, title }: WalkthroughStep, index: number): StepProgress {
+    const isPast = index < this.#stepIndex || this.#hasEnded;
     const state = this.#done.has(id) ? 'done' : isPast ? 'skipped' : 'todo';
     return { id, title, state, saved: this.snapshots.has(index) };
   }
 
   #saveProgress(): void {
     const progress = {
-      // After the end, the next start gets a lab of its own.
+      // A finished walkthrough is detached from its lab, so that the next start gets a new one.
       lab: this.#hasEnded ? null : this.start.lab,
       found: this.nodes.found,
       step: this.step.id,
-      at: this.#at,
-      ...(this.#reached === 0 ? {} : { reached: this.#reached }),
+      at: this.#stepIndex,
+      ...(this.#lastJumpTarget === 0 ? {} : { reached: this.#lastJumpTarget }),
       done: [...this.#done],
       answers: this.#answers.all,
       ...(this.start.confirmed === null ? {} : { confirmed: [...this.start.confirmed] }),
@@ -296,8 +316,10 @@ export class Session {
   }
 }
 
-/** The index of a step. If it is gone, that of the step in its place. */
-function indexIn({ steps }: Walkthrough, id: string | undefined, before: number): number {
+/**
+ * Returns the index of the step with this ID. If that step is gone, returns the nearest valid index to `previousIndex`.
+ */
+function findStepIndex({ steps }: Walkthrough, id: string | undefined, previousIndex: number): number {
   const index = steps.findIndex((step) => step.id === id);
-  return index === -1 ? Math.max(0, Math.min(before, steps.length - 1)) : index;
+  return index === -1 ? Math.max(0, Math.min(previousIndex, steps.length - 1)) : index;
 }

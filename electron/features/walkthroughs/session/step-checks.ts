@@ -14,7 +14,7 @@ interface StepChecksDeps {
   readonly mayRun: (condition: string) => boolean;
 }
 
-/** The checks of the step that is shown. */
+/** Evaluates the checks of the walkthrough step that is shown, and remembers those of earlier tasks that were done. */
 export class StepChecks {
   readonly #wereDone = new Map<string, CheckView>();
   #live: LiveChecks | null = null;
@@ -25,7 +25,7 @@ export class StepChecks {
     private readonly onChange: () => void,
   ) {}
 
-  /** By id. Empty while no step is asked. */
+  /** The states of the checks by ID. Empty while no step is being evaluated. */
   get views(): CheckViews {
     return this.#views;
   }
@@ -34,14 +34,14 @@ export class StepChecks {
     return checksOf(blocks).every(({ id }) => this.#views[id]?.state === 'done');
   }
 
-  /** Begins to ask the checks of a step, instead of those of the previous one. */
+  /** Starts evaluating the checks of a step, instead of those of the previous one. */
   ask(step: WalkthroughStep): void {
     this.stop();
     const checks = checksOf(step.blocks);
     if (checks.length === 0) return;
     const { client, commands, mayRun } = this.deps;
     const onChange = (views: CheckViews) => {
-      this.#views = this.#withPassed(step, views);
+      this.#views = this.#keepEarlierDone(step, views);
       this.onChange();
     };
     this.#live = new LiveChecks({ shell: commands.shell, client, checks, mayRun, onChange });
@@ -54,22 +54,22 @@ export class StepChecks {
     this.#views = {};
   }
 
-  /** Forgets which checks were done, because the lab has returned to an earlier time. */
+  /** Forgets which checks were done, because the lab has been restored to an earlier state. */
   forget(): void {
     this.#wereDone.clear();
   }
 
   /**
-   * A check that was done stays so once a later task has begun. That task can undo it, e.g. start what an earlier one
+   * Keeps a check done once a later task has begun, because that task can undo it, e.g. by starting what an earlier one
    * stopped.
    */
-  #withPassed({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
+  #keepEarlierDone({ blocks }: WalkthroughStep, views: CheckViews): CheckViews {
     for (const [id, view] of Object.entries(views)) if (view.state === 'done') this.#wereDone.set(id, view);
     const hasBegun = (command: CommandBlock) => this.deps.commands.states.of(command).state !== 'todo';
     const tasks = tasksOf(blocks);
     const current = tasks.findLastIndex(({ commands, checks }) => checks.length > 0 && commands.some(hasBegun));
     const earlier = tasks.slice(0, Math.max(0, current)).flatMap(({ checks }) => checks);
-    const kept = [...this.#wereDone].filter(([id]) => earlier.some((check) => check.id === id));
-    return { ...views, ...Object.fromEntries(kept) };
+    const stillDone = [...this.#wereDone].filter(([id]) => earlier.some((check) => check.id === id));
+    return { ...views, ...Object.fromEntries(stillDone) };
   }
 }

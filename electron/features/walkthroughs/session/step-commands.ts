@@ -13,59 +13,65 @@ export type StepCommandsDeps = ConstructorParameters<typeof LabShell>[1] & {
   readonly terminals: Pick<LabShells, 'watch' | 'share' | 'idleOn' | 'busyOn'>;
 };
 
-/** Where the learner is. */
-interface Progress {
+/** The steps of the walkthrough, and the index of the one that is shown. */
+interface StepPosition {
   readonly steps: readonly WalkthroughStep[];
   readonly at: number;
 }
 
-/** The commands of a walkthrough in its lab, whoever runs them: how they went, and the values that they saved. */
+/**
+ * Tracks the commands of a walkthrough in its lab, whether the learner types them or Quorate runs them: their states,
+ * and the values that they have saved.
+ */
 export class StepCommands {
   readonly shell: LabShell;
   readonly states: CommandStates;
   readonly #watch: TerminalWatch;
   readonly #unwatch: () => void;
 
-  /** Follows the terminals until it is closed, also while no page shows the walkthrough. */
+  /** Watches the lab's terminals until it is closed, even while no page shows the walkthrough. */
   constructor(
     private readonly lab: string,
     private readonly deps: StepCommandsDeps,
-    private readonly place: () => Progress,
+    private readonly place: () => StepPosition,
     onChange: () => void,
   ) {
     this.shell = new LabShell(lab, deps, () => void this.shared());
     this.states = new CommandStates(onChange);
-    // Without its value, a command fails for another reason than its step says, or succeeds without doing anything.
-    this.#watch = new TerminalWatch(this.shell, this.states, () => this.current.filter((one) => !this.#lacks(one)));
+    // Do not recognise a command whose saved values are missing: it would fail for another reason than its step
+    // describes, or succeed without doing anything.
+    this.#watch = new TerminalWatch(this.shell, this.states, () =>
+      this.current.filter((one) => !this.#hasUnknownValues(one)),
+    );
     this.#unwatch = deps.terminals.watch(lab, (typed) => this.#watch.started(typed));
     void this.shared();
   }
 
-  /** Those of the step that is shown. */
+  /** The commands of the step that is shown. */
   get current(): readonly CommandBlock[] {
     const { steps, at } = this.place();
     return commandsOf(steps[at]?.blocks ?? []);
   }
 
-  /** One of the step that is shown. @throws LabError 'input/unknown' */
+  /** Returns the command with this ID in the step that is shown. @throws LabError 'input/unknown' */
   withId(id: string): CommandBlock {
-    const found = this.current.find((command) => command.id === id);
-    if (found !== undefined) return found;
+    const match = this.current.find((command) => command.id === id);
+    if (match !== undefined) return match;
     throw new LabError('input/unknown', 'There is no such command in this step.', { field: 'command' });
   }
 
-  /** Resolves when the terminals have the saved values as variables. */
+  /** Sets the saved values as variables in the lab's terminals. */
   shared(): Promise<void> {
     return this.deps.terminals.share(this.lab, this.shell.variables);
   }
 
   view(command: CommandBlock): CommandView {
-    return { ...this.states.of(command), line: this.shell.asShown(command), values: this.#valuesOf(command) };
+    return { ...this.states.of(command), line: this.shell.asShown(command), values: this.#listSavedValues(command) };
   }
 
-  /** @throws LabError 'input/invalid' if a command needs an output that is not known */
+  /** @throws LabError 'input/invalid' if the command uses a saved output that is not known yet */
   refuseLacking(command: CommandBlock): void {
-    const value = this.#valuesOf(command).find(({ shown }) => shown === null);
+    const value = this.#listSavedValues(command).find(({ shown }) => shown === null);
     if (value === undefined) return;
     throw new LabError('input/invalid', `The value of $${value.name} is not known yet.`, {
       field: 'command',
@@ -73,13 +79,15 @@ export class StepCommands {
     });
   }
 
-  /** Waits for a terminal in which the learner can see a command run. Null if there is none. */
+  /**
+   * Waits for an idle terminal on the node, in which the learner can see a command run. Returns null if there is none.
+   */
   terminalOn(node: string, signal: AbortSignal): Promise<IdleShell | null> {
     return this.deps.terminals.idleOn(this.lab, node, signal);
   }
 
   /**
-   * Runs a command for the learner, and notes how it went.
+   * Runs a command for the learner, and records its outcome.
    * @throws LabError as {@link LabShell.run}
    */
   async run(command: CommandBlock, signal: AbortSignal, options: RunOptions = {}): Promise<CommandResult> {
@@ -93,7 +101,7 @@ export class StepCommands {
     } catch (thrown) {
       const { code, message: why } = toWireError(thrown);
       const result = { line: command.text, succeeded: false, exitCode: null, output: '', why };
-      // It did not run, so it did not fail as meant either.
+      // The command did not run, so this counts as a failure even if it is expected to fail.
       if (code !== 'cancelled') this.states.end({ ...command, fails: false }, result, false);
       throw thrown;
     } finally {
@@ -102,7 +110,8 @@ export class StepCommands {
   }
 
   /**
-   * Forgets how the commands of this step and later ones went, because the lab has returned to the time before them.
+   * Forgets the outcomes of the commands of this step and later ones, because the lab has been restored to the state
+   * before them.
    */
   forgetFrom(step: number): void {
     const later = this.place().steps.slice(step);
@@ -114,11 +123,11 @@ export class StepCommands {
     this.#unwatch();
   }
 
-  #lacks(command: CommandBlock): boolean {
-    return this.#valuesOf(command).some(({ shown }) => shown === null);
+  #hasUnknownValues(command: CommandBlock): boolean {
+    return this.#listSavedValues(command).some(({ shown }) => shown === null);
   }
 
-  #valuesOf({ text }: CommandBlock): readonly SavedValue[] {
+  #listSavedValues({ text }: CommandBlock): readonly SavedValue[] {
     const { steps, at } = this.place();
     const { saved } = this.shell;
     return [...variablesIn(text)].flatMap((name) => {

@@ -2,7 +2,10 @@ import type { Client } from '../../../../shared/rpc/client.ts';
 import type { Walkthrough } from '../../../../shared/walkthrough/walkthrough.ts';
 import { findNodes, namesFoundAt, namesUsedAt, withNodes, type FoundNodes } from '../checks/found-nodes.ts';
 
-/** A walkthrough in one lab, with the nodes that were found there in place of names such as `$leader`. */
+/**
+ * Resolves a walkthrough's `find` variables, such as `$leader`, to nodes of its lab, and provides the walkthrough with
+ * those nodes filled in.
+ */
 export class StepNodes {
   #written: Walkthrough;
   #found: FoundNodes;
@@ -17,7 +20,7 @@ export class StepNodes {
     this.#found = new Map(Object.entries(found));
   }
 
-  /** As in its file. */
+  /** The walkthrough as in its file, with the variables unresolved. */
   get written(): Walkthrough {
     return this.#written;
   }
@@ -36,19 +39,23 @@ export class StepNodes {
     return Object.fromEntries(this.#found);
   }
 
-  /** Whether a step has a name whose node is not known. */
+  /** Whether a step uses a variable that has not been resolved. */
   lacks(step: number): boolean {
     return namesUsedAt(this.#written, step).some((name) => !this.#found.has(name));
   }
 
-  /** Looks up the names of a step. @throws LabError 'step/timeout' with what was last seen, 'cancelled' */
+  /**
+   * Resolves the variables that a step uses.
+   * @throws LabError 'step/timeout' with the last reason why no node matched, or 'cancelled'
+   */
   async find(step: number, signal: AbortSignal): Promise<void> {
-    const found = await findNodes(this.#written, step, this.#found, { ...this.deps, signal });
-    if (!signal.aborted) this.#set(new Map([...found, ...this.#found]));
+    const resolved = await findNodes(this.#written, step, this.#found, { ...this.deps, signal });
+    if (!signal.aborted) this.#set(new Map([...resolved, ...this.#found]));
   }
 
   /**
-   * Forgets the names that this step and later ones introduce, because the lab has returned to the time before them.
+   * Forgets the variables that this step and later ones introduce, because the lab has been restored to the state
+   * before them.
    */
   forgetFrom(step: number): void {
     const later = this.#written.steps.flatMap((_, index) => (index < step ? [] : namesFoundAt(this.#written, index)));

@@ -10,22 +10,23 @@ import { variablesIn } from '../variables.ts';
 import { waitForRun } from '../../../lib/rpc/wait-for-run.ts';
 
 /**
- * Milliseconds for checks: to have an answer when a snapshot is taken, and to be done after it was restored and the lab
- * has settled.
+ * How long to wait for checks: for a known state when a snapshot is taken, and until they are done after it was
+ * restored and the lab has settled.
  */
-const checkTimeouts = { take: 2000, restore: 30_000 };
+const checkTimeoutsMs = { take: 2000, restore: 30_000 };
 
 /**
- * The snapshots of a lab in which steps of its walkthrough begin. Their names contain a hash of everything before the
- * step, so that a snapshot is not used any more once its author has changed an earlier step.
+ * Takes and restores the snapshots of a lab at the start of its walkthrough's steps. Their names contain a hash of the
+ * lab's description and all earlier commands, so a snapshot is no longer used once the author changes those.
  */
 export class StepSnapshots {
   /**
-   * Outputs that were saved when a snapshot was taken, by its name. They can be secrets, so they are only in memory.
+   * The saved outputs at the time of each snapshot, by the snapshot's name. They can be secrets, so they are only kept
+   * in memory.
    */
   readonly #saved = new Map<string, ReadonlyMap<string, string>>();
-  /** Conditions of the step before that were true when a snapshot was taken, by its name. */
-  readonly #held = new Map<string, readonly string[]>();
+  /** The conditions of the preceding step that were true at the time of each snapshot, by the snapshot's name. */
+  readonly #trueConditions = new Map<string, readonly string[]>();
   #existing: ReadonlySet<string> = new Set();
 
   constructor(
@@ -33,14 +34,17 @@ export class StepSnapshots {
     private readonly walkthrough: () => Walkthrough,
   ) {}
 
-  /** Looks which snapshots exist. */
+  /** Reloads the list of existing snapshots. */
   async refresh(): Promise<void> {
     const { client, shell } = this.deps;
     const snapshots = await client.call('snapshot.list', { lab: shell.lab });
     this.#existing = new Set(snapshots.filter(({ complete }) => complete).map(({ name }) => name));
   }
 
-  /** False after a `volatile` command, until the lab is replaced. */
+  /**
+   * Whether the start of this step can be saved in a snapshot. It cannot after a `volatile` command, until the lab is
+   * replaced.
+   */
   canSave(step: number): boolean {
     const before = this.walkthrough()
       .steps.slice(0, step)
@@ -48,7 +52,10 @@ export class StepSnapshots {
     return before.findLast(({ volatile, action }) => volatile || action?.verb === 'deploy')?.volatile !== true;
   }
 
-  /** Whether a step can be restored, with everything that it and later steps need. */
+  /**
+   * Whether the start of a step can be restored: its snapshot exists, and the saved outputs that it and later steps use
+   * are known.
+   */
   has(step: number): boolean {
     const name = this.#name(step);
     if (!this.#existing.has(name) || !this.canSave(step)) return false;
@@ -62,25 +69,32 @@ export class StepSnapshots {
     return names.every((one) => !used.has(one) || saved?.has(one) === true);
   }
 
-  /** Saves the lab as it is now as the start of a step. */
+  /** Takes a snapshot of the lab's current state as the start of a step. */
   async take(step: number, signal: AbortSignal): Promise<void> {
     const { client, shell } = this.deps;
     const name = this.#name(step);
     await this.refresh();
     if (this.#existing.has(name)) await client.call('snapshot.remove', { lab: shell.lab, name });
-    // A restore checks which results of earlier steps it has brought back.
+    // The snapshot is forced, because `verify` checks after a restore which results of earlier steps it has brought
+    // back.
     const { runId } = await client.call('snapshot.take', { lab: shell.lab, name, force: true });
     await waitForRun(client, runId, signal);
-    // Asked only now, because observers need a moment to see what the last command undid.
+    // Evaluate the checks only after the snapshot, because observers need a moment to see what the last command has
+    // undone.
     const { all } = lastingChecks(this.walkthrough().steps, step);
-    const undone = await openChecks(all, 'answered', checkTimeouts.take, { client, shell, signal });
-    const held = all.filter((one) => !undone.some(({ check }) => check === one)).map(({ condition }) => condition);
+    const undone = await openChecks(all, 'answered', checkTimeoutsMs.take, { client, shell, signal });
+    const trueConditions = all
+      .filter((one) => !undone.some(({ check }) => check === one))
+      .map(({ condition }) => condition);
     this.#saved.set(name, shell.saved);
-    this.#held.set(name, held);
+    this.#trueConditions.set(name, trueConditions);
     await this.refresh();
   }
 
-  /** @throws LabError of the run that restores it, with nothing changed if the snapshot does not exist */
+  /**
+   * Restores the start of a step, with its saved outputs.
+   * @throws LabError of the restoring run; if the snapshot does not exist, nothing is changed
+   */
   async restore(step: number, signal: AbortSignal, onRun: (runId: string) => void): Promise<void> {
     const { client, shell } = this.deps;
     const name = this.#name(step);
@@ -92,28 +106,29 @@ export class StepSnapshots {
   }
 
   /**
-   * After a restore, waits until the checks of the step before are done again.
-   * @throws LabError 'step/timeout' if one stays open. The snapshot is then removed, so that the next jump plays the
+   * After a restore, waits until the checks of the preceding step are done again.
+   * @throws LabError 'step/timeout' if one stays open. The snapshot is then removed, so that the next jump replays the
    *   steps instead
    */
   async verify(step: number, signal: AbortSignal): Promise<void> {
     const { client, shell } = this.deps;
     const name = this.#name(step);
     const { all, final } = lastingChecks(this.walkthrough().steps, step);
-    const held = this.#held.get(name);
-    const checks = held === undefined ? final : all.filter(({ condition }) => held.includes(condition));
-    const [open] = await openChecks(checks, 'done', checkTimeouts.restore, { client, shell, signal });
+    const trueConditions = this.#trueConditions.get(name);
+    const checks =
+      trueConditions === undefined ? final : all.filter(({ condition }) => trueConditions.includes(condition));
+    const [open] = await openChecks(checks, 'done', checkTimeoutsMs.restore, { client, shell, signal });
     if (open === undefined) return;
     await client.call('snapshot.remove', { lab: shell.lab, name });
     await this.refresh();
     throw new LabError(
       'step/timeout',
-      `The start of step ${step + 1} was restored, but a check is still open after ${checkTimeouts.restore / 1000} s: ${open.view.message || open.check.condition}`,
+      `The start of step ${step + 1} was restored, but a check is still open after ${checkTimeoutsMs.restore / 1000} s: ${open.view.message || open.check.condition}`,
       { fix: 'Go to the step again. Quorate then runs the steps before it instead of using this snapshot.' },
     );
   }
 
-  /** E.g. `step-3-1f2e3d`. */
+  /** Returns the name of a step's snapshot, e.g. `step-3-1f2e3d`. */
   #name(step: number): string {
     const { needs, steps } = this.walkthrough();
     const before = JSON.stringify([

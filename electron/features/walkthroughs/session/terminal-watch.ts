@@ -5,31 +5,43 @@ import { joined } from '../../terminals/typist.ts';
 import type { CommandStates } from './command-states.ts';
 import type { LabShell } from './lab-shell.ts';
 
-/** The lines of a block that were typed in one terminal so far, all with success. */
-interface Begun {
+/**
+ * A partly typed command block: how many of its lines were typed in one terminal so far, and their results, which were
+ * all successful.
+ */
+interface PartialBlock {
   readonly lines: number;
   readonly ends: readonly CommandEnd[];
 }
 
-interface Match extends Begun {
+interface Match extends PartialBlock {
   readonly command: CommandBlock;
   readonly key: string;
   readonly isWhole: boolean;
 }
 
-/** Recognises the commands of a step among those that the learner types, and notes how they end. */
+/**
+ * Recognises the commands of a walkthrough step among those that the learner types in terminals, and records their
+ * outcomes.
+ */
 export class TerminalWatch {
-  /** By terminal and block. A block can have several commands, and others can be typed between them. */
-  readonly #begun = new Map<string, Begun>();
+  /**
+   * The partly typed blocks, by terminal and block. A block can have several commands, and others can be typed between
+   * them.
+   */
+  readonly #partialBlocks = new Map<string, PartialBlock>();
 
-  /** @param commands those that can be typed now */
+  /** @param commands returns the commands that can be typed now */
   constructor(
     private readonly shell: LabShell,
     private readonly states: CommandStates,
     private readonly commands: () => readonly CommandBlock[],
   ) {}
 
-  /** Returns what is to be called when the command ends; null if it is none of the step. */
+  /**
+   * Handles a command that the learner has started. Returns the callback for its end, or null if it is not one of the
+   * step's commands.
+   */
   started(typed: TypedCommand): ((end: CommandEnd) => void) | null {
     const matches = this.commands().flatMap((command) => this.#match(command, typed) ?? []);
     if (matches.length === 0) return null;
@@ -37,11 +49,11 @@ export class TerminalWatch {
     return (end) => {
       if (end.exitCode === 0)
         for (const { key, lines, ends, isWhole } of matches) {
-          if (isWhole) this.#begun.delete(key);
-          else this.#begun.set(key, { lines, ends: [...ends, end] });
+          if (isWhole) this.#partialBlocks.delete(key);
+          else this.#partialBlocks.set(key, { lines, ends: [...ends, end] });
         }
       const ended = matches.filter(({ isWhole }) => isWhole || end.exitCode !== 0);
-      const match = this.#meant(ended, end);
+      const match = this.#chooseMatch(ended, end);
       if (match !== undefined)
         this.states.end(match.command, this.shell.take(match.command, joined([...match.ends, end], 0)), true);
       for (const stop of stops) stop();
@@ -49,32 +61,40 @@ export class TerminalWatch {
   }
 
   clear(): void {
-    this.#begun.clear();
+    this.#partialBlocks.clear();
   }
 
   #match(command: CommandBlock, { terminalId, node, text }: TypedCommand): Match | null {
     if (command.node !== node) return null;
-    const typed = linesOf(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
-    const forms = [this.shell.fill(command), this.shell.asShown(command)].map(linesOf);
+    const typed = normaliseLines(text.replace(/^(?:\s*(?:clear|reset)\s*(?:;|&&))+/, ''));
+    const forms = [this.shell.fill(command), this.shell.asShown(command)].map(normaliseLines);
     const key = `${terminalId} ${command.id}`;
-    for (const { lines, ends } of [this.#begun.get(key) ?? [], { lines: 0, ends: [] }].flat()) {
-      const form = forms.find((all) => typed.length > 0 && typed.every((line, at) => line === all[lines + at]));
+    for (const { lines, ends } of [this.#partialBlocks.get(key) ?? [], { lines: 0, ends: [] }].flat()) {
+      const form = forms.find(
+        (formLines) => typed.length > 0 && typed.every((line, at) => line === formLines[lines + at]),
+      );
       if (form === undefined) continue;
       return { command, key, ends, lines: lines + typed.length, isWhole: lines + typed.length === form.length };
     }
     return null;
   }
 
-  /** A step can have the same command twice, e.g. where it fails and where it works. */
-  #meant(matches: readonly Match[], { exitCode }: CommandEnd): Match | undefined {
+  /**
+   * Chooses among several matching blocks. A step can have the same command twice, e.g. once to fail and once to
+   * succeed, so it prefers one that expects this outcome and is not done yet.
+   */
+  #chooseMatch(matches: readonly Match[], { exitCode }: CommandEnd): Match | undefined {
     const expected = matches.filter(({ command }) => command.fails === (exitCode !== 0));
     const likely = expected.length > 0 ? expected : matches;
     return likely.find(({ command }) => !this.states.isDone(command)) ?? likely.at(-1);
   }
 }
 
-/** Spaces, empty lines, comment lines, continued lines, and braces or double quotes around a variable do not matter. */
-function linesOf(text: string): readonly string[] {
+/**
+ * Normalises a command for comparison. Extra spaces, empty lines, comment lines, line continuations, and braces or
+ * double quotes around a variable are ignored.
+ */
+function normaliseLines(text: string): readonly string[] {
   return text
     .replaceAll('\\\n', '')
     .replaceAll(/("?)\$\{?(\w+)\}?\1/g, '$$$2')

@@ -22,7 +22,7 @@ export const course: readonly { readonly title: string; readonly names: readonly
   { title: 'Upgrades, lost nodes and bad disks', names: ['upgrade-ovn', 'lost-quorum', 'fsync'] },
 ];
 
-/** The steps that had another title in a release: by the name of the walkthrough, today's id for each earlier one. */
+/** Maps the step IDs in stored progress from earlier releases to the current ones, by the name of the walkthrough. */
 export const renamed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'first-lab': {
     'how-many-nodes-can-it-lose-now': 'what-if-a-second-node-failed-now',
@@ -56,8 +56,8 @@ export const renamed: Readonly<Record<string, Readonly<Record<string, string>>>>
 };
 
 /**
- * The nodes that released walkthroughs named in their text, where they now look them up. A lab that was left halfway
- * has to go on with these.
+ * The values of `find` variables for stored progress from releases whose walkthroughs named fixed nodes, by the name of
+ * the walkthrough. A lab that was left halfway has to continue with these nodes.
  */
 export const assumed: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'first-lab': { leader: 'node-1', other: 'node-2' },

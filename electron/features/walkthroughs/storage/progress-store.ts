@@ -1,35 +1,39 @@
 import * as v from 'valibot';
 import { parsed, StateFile } from '../../../lib/state/state-file.ts';
 
-/** How far a user is in a walkthrough. */
+/** A user's stored progress in one walkthrough. */
 const progressSchema = v.object({
-  /** The lab it was last used in. */
+  /** The lab in which the walkthrough was last used. */
   lab: v.nullable(v.string()),
-  /** Id of the step that was last shown. */
+  /** The ID of the step that was last shown. */
   step: v.string(),
-  /** Its index. */
+  /** The index of that step. */
   at: v.number(),
   /** The index of the step that the last jump went to. */
   reached: v.optional(v.number()),
-  /** Ids of the steps that were complete, in any lab. */
+  /** The IDs of the steps that were completed, in any lab. */
   done: v.array(v.string()),
-  /** Indices of the choices that were made, by the id of the question. */
+  /** The indexes of the chosen answers, by the ID of the question. */
   answers: v.record(v.string(), v.array(v.number())),
-  /** For a file that is not part of Quorate: the conditions with commands that the user has confirmed. */
+  /** For a file that is not shipped with Quorate: the conditions whose commands the user has confirmed. */
   confirmed: v.optional(v.array(v.string())),
-  /** The nodes that were found for names such as `leader`. Missing in what the release wrote. */
+  /**
+   * The nodes to which `find` variables such as `leader` were resolved. Missing in progress from an earlier release.
+   */
   found: v.optional(v.record(v.string(), v.string())),
 });
 export type Progress = v.InferOutput<typeof progressSchema>;
 
-/** Keys that a later version has added are kept. */
+/** The schema of the file. It is loose, so that keys which a later version has added are preserved. */
 const fileSchema = v.looseObject({ version: v.literal(1), walkthroughs: v.record(v.string(), v.unknown()) });
-const laterSchema = v.object({ version: v.pipe(v.number(), v.gtValue(1)) });
+const laterVersionSchema = v.object({ version: v.pipe(v.number(), v.gtValue(1)) });
 
+/** The progress in all walkthroughs, by the name of the walkthrough. */
 export type AllProgress = Readonly<Record<string, Progress>>;
 
 /**
- * The progress of this user in all walkthroughs: one JSON file, which all running instances of Quorate read and write.
+ * Stores the user's progress in all walkthroughs in one JSON file, which all running instances of Quorate read and
+ * write.
  */
 export class ProgressStore {
   readonly #listeners = new Set<(all: AllProgress) => void>();
@@ -37,34 +41,34 @@ export class ProgressStore {
   readonly #file: StateFile;
   #unwatch: (() => void) | null = null;
 
-  /** @param path absolute */
+  /** @param path the absolute path of the file */
   constructor(path: string) {
     this.#file = new StateFile(path);
   }
 
-  /** By the name of the walkthrough, with all changes that this instance has asked for. */
+  /** Returns the progress in all walkthroughs, after this instance's pending writes. */
   async all(): Promise<AllProgress> {
     await this.#writing;
-    // The next `keep` reports why the file cannot be read.
-    return readFile(await this.#file.read().catch(() => null)).walkthroughs;
+    // An unreadable file counts as empty here. The next `save` reports the error.
+    return parseFile(await this.#file.read().catch(() => null)).walkthroughs;
   }
 
   /**
-   * Changes the progress in one walkthrough; null removes it.
-   * @throws Error of the file system if it cannot be written, or if a later version of Quorate wrote the file
+   * Stores the progress in one walkthrough; null removes it.
+   * @throws Error of the file system if the file cannot be written, or an Error if a later version of Quorate wrote it
    */
   keep(name: string, progress: Progress | null): Promise<void> {
     const write = async () => {
       let walkthroughs: AllProgress = {};
       await this.#file.change((text) => {
-        if (v.is(laterSchema, parsed(text ?? '')))
+        if (v.is(laterVersionSchema, parsed(text ?? '')))
           throw new Error(`${this.#file.path} was written by a later version of Quorate, so it is not changed.`);
-        const { rest, isDamaged, ...before } = readFile(text);
-        const { [name]: own, ...others } = before.walkthroughs;
+        const { rest, isDamaged, ...before } = parseFile(text);
+        const { [name]: previousEntry, ...others } = before.walkthroughs;
         walkthroughs =
           progress === null
             ? others
-            : { ...withoutLab(others, progress.lab), [name]: { ...laterKeys(own), ...progress } };
+            : { ...withoutLab(others, progress.lab), [name]: { ...pickUnknownKeys(previousEntry), ...progress } };
         return { text: `${JSON.stringify({ ...rest, version: 1, walkthroughs }, null, 2)}\n`, isDamaged };
       });
       for (const listener of this.#listeners) listener(walkthroughs);
@@ -74,12 +78,12 @@ export class ProgressStore {
     return writing;
   }
 
-  /** Resolves when everything is written. */
+  /** Resolves when all pending writes are done. */
   written(): Promise<void> {
     return this.#writing;
   }
 
-  /** Calls back after each change, also those by other instances. Returns a function that stops this. */
+  /** Calls `onChange` after each change, including those by other instances. Returns a function that unsubscribes. */
   watch(onChange: (all: AllProgress) => void): () => void {
     this.#listeners.add(onChange);
     this.#unwatch ??= this.#file.watch(() => void this.#notify());
@@ -97,8 +101,8 @@ export class ProgressStore {
   }
 }
 
-/** Everything that can be read. One damaged entry does not take the others with it. */
-function readFile(text: string | null): {
+/** Parses the file and returns every valid entry, so that one damaged entry does not lose the others. */
+function parseFile(text: string | null): {
   readonly walkthroughs: AllProgress;
   readonly rest: object;
   readonly isDamaged: boolean;
@@ -106,14 +110,19 @@ function readFile(text: string | null): {
   const file = v.safeParse(fileSchema, parsed(text ?? ''));
   if (!file.success) return { walkthroughs: {}, rest: {}, isDamaged: text !== null };
   const entries = Object.entries(file.output.walkthroughs);
-  const whole = entries.flatMap(([name, one]) => (v.is(progressSchema, one) ? [[name, one] as const] : []));
-  return { walkthroughs: Object.fromEntries(whole), rest: file.output, isDamaged: whole.length < entries.length };
+  const validEntries = entries.flatMap(([name, one]) => (v.is(progressSchema, one) ? [[name, one] as const] : []));
+  return {
+    walkthroughs: Object.fromEntries(validEntries),
+    rest: file.output,
+    isDamaged: validEntries.length < entries.length,
+  };
 }
 
-const laterKeys = (progress: Progress | undefined): object =>
+/** Returns the keys of an entry that a later version of Quorate has added, so that they are written back. */
+const pickUnknownKeys = (progress: Progress | undefined): object =>
   Object.fromEntries(Object.entries(progress ?? {}).filter(([key]) => !(key in progressSchema.entries)));
 
-/** A lab has one walkthrough at a time, so the others no longer use it. */
+/** Detaches a lab from all these walkthroughs, because a lab has only one walkthrough at a time. */
 function withoutLab(all: AllProgress, lab: string | null): Record<string, Progress> {
   const entries = Object.entries(all).map(([name, progress]) => [
     name,

@@ -2,20 +2,20 @@ import type { Progress } from './progress-store.ts';
 import { assumed, renamed } from './course.ts';
 
 /**
- * Stored progress in terms of today's steps. Answers to the question of a renamed step are dropped, since its choices
- * can have changed, too.
+ * Migrates stored progress to the current steps of a shipped walkthrough. Answers to the questions of a renamed step
+ * are dropped, because its choices may have changed too.
  */
 export function currentProgress(name: string, progress: Progress): Progress {
   const ids = new Map(Object.entries(renamed[name] ?? {}));
-  const current = (id: string) => ids.get(id) ?? id;
+  const toCurrentId = (id: string) => ids.get(id) ?? id;
   const answers = Object.entries(progress.answers).filter(([id]) => !ids.has(id.replace(/\.question-\d+$/, '')));
-  // Only versions that look nodes up write this key.
+  // Progress without `found` is from a release that named fixed nodes, so its lab continues with those.
   const found = progress.found !== undefined || progress.lab === null ? undefined : assumed[name];
   return {
     ...progress,
     ...(found === undefined ? {} : { found }),
-    step: current(progress.step),
-    done: [...new Set(progress.done.map(current))],
+    step: toCurrentId(progress.step),
+    done: [...new Set(progress.done.map(toCurrentId))],
     answers: Object.fromEntries(answers),
   };
 }

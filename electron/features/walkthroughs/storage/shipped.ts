@@ -6,19 +6,22 @@ import { packageRoot } from '../../../lib/package-root.ts';
 import { didYouMean } from '../../../lib/did-you-mean.ts';
 import { course } from './course.ts';
 
-/** Folder of the walkthroughs that are part of Quorate. */
+/** The folder with the walkthroughs that are shipped with Quorate. */
 export const shippedFolder = join(packageRoot, 'resources', 'walkthroughs');
 
 const order = course.flatMap(({ names }) => names);
 
-/** The walkthrough that follows in the course. Null after the last one, and for a file of the user. */
+/** Returns the walkthrough that follows in the course. Null after the last one, and for a user's file. */
 export const nextInCourse = (name: string): string | null =>
   order.includes(name) ? (order[order.indexOf(name) + 1] ?? null) : null;
 
-/** Whether a name means a file of the user. Names of shipped walkthroughs have neither slashes nor dots. */
+/**
+ * Whether a walkthrough's name is the path of a user's file. The names of shipped walkthroughs have neither slashes nor
+ * dots.
+ */
 export const isFile = (name: string): boolean => /[./\\]/.test(name);
 
-/** Names of the shipped walkthroughs, in the order of the course. */
+/** Returns the names of the shipped walkthroughs, in the order of the course. */
 export async function shippedNames(folder = shippedFolder): Promise<readonly string[]> {
   return [...(await shippedFiles(folder)).keys()].sort((a, b) => order.indexOf(a) - order.indexOf(b));
 }
@@ -28,20 +31,20 @@ async function shippedFiles(folder: string): Promise<ReadonlyMap<string, string>
   return new Map(files.map((file) => [basename(file, '.md').replace(/^\d+-/, ''), join(folder, file)]));
 }
 
-/** The path of a walkthrough. @throws LabError 'input/unknown' with the most similar name */
+/** Returns the path of a walkthrough's file. @throws LabError 'input/unknown' with the most similar name */
 export async function pathOf(name: string, folder = shippedFolder): Promise<string> {
   if (isFile(name)) return name;
   const files = await shippedFiles(folder);
   const path = files.get(name);
   if (path !== undefined) return path;
-  const near = didYouMean(name, [...files.keys()]);
+  const suggestion = didYouMean(name, [...files.keys()]);
   throw new LabError('input/unknown', `There is no walkthrough "${name}".`, {
     field: 'name',
-    fix: near === null ? `Available: ${[...files.keys()].join(', ')}.` : `Did you mean ${near}?`,
+    fix: suggestion === null ? `Available: ${[...files.keys()].join(', ')}.` : `Did you mean ${suggestion}?`,
   });
 }
 
-/** @throws LabError 'input/invalid' if the file cannot be read */
+/** Reads the text of a walkthrough's file. @throws LabError 'input/invalid' if the file cannot be read */
 export async function textOf(path: string): Promise<string> {
   return (await readTextFile(path, 'the walkthrough', 'name')).text;
 }

@@ -11,22 +11,25 @@ import { readCondition } from '../checks/conditions.ts';
 import { neededRecipe } from '../needed-recipe.ts';
 import { beside } from '../../../core/recipes/catalogue.ts';
 
-/** Milliseconds to wait after a change: editors write a file in several steps. */
-const settleTime = 100;
+/** The delay between a change of a file and reading it, because editors write a file in several steps. */
+const debounceMs = 100;
 
-/** The files of walkthroughs, those of Quorate and those of the user. */
+/** Reads, parses and watches the files of walkthroughs, both shipped ones and the user's. */
 export class WalkthroughFiles {
   constructor(
     private readonly recipes: RequestContext['recipes'],
     private readonly folder = shippedFolder,
   ) {}
 
-  /** Names of the shipped walkthroughs, in the order in which they are shown. */
+  /** Returns the names of the shipped walkthroughs, in the order in which they are shown. */
   names(): Promise<readonly string[]> {
     return shippedNames(this.folder);
   }
 
-  /** @throws LabError 'input/unknown' | 'input/invalid' if there is no such file */
+  /**
+   * Reads and parses a walkthrough. Validation errors are part of the result.
+   * @throws LabError 'input/unknown' | 'input/invalid' if there is no such file
+   */
   async read(name: string): Promise<WalkthroughFile> {
     const path = await pathOf(name, this.folder);
     const recipes = beside(this.recipes, dirname(path));
@@ -41,34 +44,35 @@ export class WalkthroughFiles {
     };
   }
 
-  /** Calls back with a file as it is now, then after each change. Returns a function that stops this. */
+  /** Calls `onFile` with the parsed file, and again after each change. Returns a function that stops watching. */
   watch(name: string, onFile: (file: WalkthroughFile) => void): () => void {
     let timer: NodeJS.Timeout | null = null;
     let isOpen = true;
-    let last = '';
+    let lastSentJson = '';
     const read = async () => {
       const file = await this.read(name).catch((thrown: unknown): WalkthroughFile => {
         const { message } = toWireError(thrown);
         return { walkthrough: null, problems: [{ line: 1, column: 1, message }], shipped: !isFile(name), commands: [] };
       });
-      // It changed while it was read, perhaps before it was written completely. It is read again.
+      // Discard the result if the file changed while it was read, because it may have been incomplete. The timer reads
+      // it again.
       if (timer !== null) return;
       const text = JSON.stringify(file);
-      if (isOpen && text !== last) onFile(file);
-      last = text;
+      if (isOpen && text !== lastSentJson) onFile(file);
+      lastSentJson = text;
     };
     const watching = pathOf(name, this.folder).then((path) => {
       if (!isOpen) return null;
-      // The folder, since many editors replace the file.
+      // Watch the folder instead of the file, because many editors replace the file.
       return watch(dirname(path), { persistent: false }, (_event, changed) => {
         if (changed !== null && changed !== basename(path)) return;
         timer ??= setTimeout(() => {
           timer = null;
           void read();
-        }, settleTime);
+        }, debounceMs);
       }).on('error', () => undefined);
     });
-    // `read` says what is wrong with the file.
+    // Read the file even if it cannot be watched, so that `read` reports what is wrong with it.
     void watching.then(read, read);
     return () => {
       isOpen = false;
@@ -78,7 +82,10 @@ export class WalkthroughFiles {
   }
 }
 
-/** Everything that a walkthrough can run in a lab. */
+/**
+ * Lists every command that a walkthrough can run in a lab, for the user to confirm. Those of checks have `byItself`,
+ * because they run without being started.
+ */
 export function commandsIn({ steps }: Walkthrough): WalkthroughFile['commands'] {
   return steps.flatMap(({ blocks }) => [
     ...commandsOf(blocks).map(({ node, text }) => ({ on: node ?? 'quorate', text, byItself: false })),

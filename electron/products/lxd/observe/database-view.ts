@@ -34,6 +34,7 @@ export interface DatabaseFacts {
   readonly servers: readonly Server[];
   /** The rows of the table `nodes`, or null while they are unknown. */
   readonly rows: readonly Row[] | null;
+  /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly lasts: Lasts;
   readonly about: Omit<DatabaseView, 'replicas'>;
 }

@@ -29,6 +29,7 @@ export interface ImpairmentFacts {
   readonly evidence: Evidence;
   /** The path of dqlite's data directory. */
   readonly folder: string;
+  /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly lasts: Lasts;
   /** Returns the lab node that has this address, or null. */
   readonly nodeAt: (address: string) => string | null;
@@ -65,9 +66,10 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
     const fault =
       detectLostData(facts, replica, member) ??
       (evidence === undefined ? null : faultOf({ ...facts, leader }, evidence));
-    const isUpgrade = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
-    if (fault !== null && !isUpgrade) return [[replica.node, fault] as const];
-    if (!replica.answers && !isUpgrade) return [];
+    // During a rolling upgrade, a daemon that fails to start because of its version is reported as part of the upgrade.
+    const isOutdatedDaemon = fault?.cause === 'blocked' && fault.effect === 'now' && facts.upgrade !== null;
+    if (fault !== null && !isOutdatedDaemon) return [[replica.node, fault] as const];
+    if (!replica.answers && !isOutdatedDaemon) return [];
     const statusImpairment =
       isListCurrent && member !== undefined ? detectBadStatus(facts, replica.node, member, leader) : null;
     const linkImpairment =
@@ -75,13 +77,18 @@ export function impairmentsOf(facts: ImpairmentFacts): ReadonlyMap<string, Membe
     const symptom = statusImpairment ?? linkImpairment;
     // A daemon with an older version stops when it finds a newer one, so its symptoms are attributed to the upgrade,
     // not to the network.
-    const isBehind = (symptom !== null || isUpgrade) && facts.upgrade?.behind.includes(replica.node) === true;
+    const isBehind = (symptom !== null || isOutdatedDaemon) && facts.upgrade?.behind.includes(replica.node) === true;
     const impairment = detectUpgradeWait(facts, replica.node, isBehind) ?? symptom;
     if (impairment === null) return [];
     // A member that is only blocked by an upgrade and still follows the leader keeps its vote.
     const followsLeader =
       linkImpairment === null && leader !== null && (replica.node === leader || replica.leader === leader);
-    if (!followsLeader || isUpgrade || impairment.waitsFor === undefined || statusImpairment?.cause === 'offline')
+    if (
+      !followsLeader ||
+      isOutdatedDaemon ||
+      impairment.waitsFor === undefined ||
+      statusImpairment?.cause === 'offline'
+    )
       return [[replica.node, impairment] as const];
     return [[replica.node, { ...impairment, effect: isBehind ? 'none' : 'clients' }] as const];
   });

@@ -34,6 +34,7 @@ export interface FaultFacts extends CauseFacts {
   readonly product: string;
   /** The path of dqlite's data directory. */
   readonly folder: string;
+  /** Returns whether the named condition has persisted for the given number of milliseconds. */
   readonly lasts: Lasts;
 }
 

@@ -56,7 +56,7 @@ export function readConnections(text: string): readonly Connection[] {
 export class Reachability {
   #pollNumber = 0;
   /** By connection: whether it works, and the number of the poll since which that has been so. */
-  #known = new Map<string, { readonly works: boolean; readonly since: number }>();
+  #connectionStates = new Map<string, { readonly works: boolean; readonly since: number }>();
   /** By peer: the number of the poll since which it has been unreachable. */
   #unreachable = new Map<string, number>();
 
@@ -66,7 +66,7 @@ export class Reachability {
    */
   look(connections: readonly Connection[], linkDelayMs = 0): ReadonlySet<string> {
     this.#pollNumber++;
-    const known = new Map<string, { works: boolean; since: number }>();
+    const connectionStates = new Map<string, { works: boolean; since: number }>();
     const newest = new Map<string, { works: number; fails: number }>();
     for (const { local, peer, established, resent: retransmitCount } of connections) {
       const fails =
@@ -75,19 +75,19 @@ export class Reachability {
           countExtraRetransmissions(linkDelayMs);
       const works = established && retransmitCount === 0;
       const key = `${local} ${peer}`;
-      const previous = this.#known.get(key);
+      const previous = this.#connectionStates.get(key);
       const since = previous?.works === works ? previous.since : this.#pollNumber;
       if (!works && !fails) {
-        if (previous !== undefined) known.set(key, previous);
+        if (previous !== undefined) connectionStates.set(key, previous);
         continue;
       }
-      known.set(key, { works, since });
+      connectionStates.set(key, { works, since });
       const latest = newest.get(peer) ?? { works: 0, fails: 0 };
       if (works) latest.works = Math.max(latest.works, since);
       else latest.fails = Math.max(latest.fails, since);
       newest.set(peer, latest);
     }
-    this.#known = known;
+    this.#connectionStates = connectionStates;
     for (const [peer, { works, fails }] of newest) {
       // A tie counts as unreachable, except in the initial poll, where it is unknown which connection is newer.
       if (fails > works || (fails === works && fails > 1)) this.#unreachable.set(peer, fails);

@@ -86,9 +86,7 @@ function planRejoin(actionRequest: NodeActionRequest): readonly Step[] {
   const usesBaseBackup = actionRequest.settings['how'] === 'copy';
   const settings = { how: 'copy', ...(actionRequest.settings['force'] === true ? { force: true } : {}) };
   const copyCommand = quoted(actionRequest.request.name, { do: 'action', action: 'rejoin', node, settings });
-  const { prepare, replace } = usesBaseBackup
-    ? byCopy(node, host)
-    : byRewind(node, host, { isStopped, byCopying: copyCommand });
+  const { prepare, replace } = usesBaseBackup ? byCopy(node, host) : byRewind(node, host, { isStopped, copyCommand });
 
   const isUnresponsive = !responds(database, node);
   const demotion = { does: 'demote', database, node } as const;

@@ -56,16 +56,16 @@ export function byCopy(node: string, host: string): Replacement {
 
 /**
  * Plans the replacement with `pg_rewind` from the primary at `host`.
- * @param byCopying the command that copies everything instead, which is suggested if `pg_rewind` fails
+ * @param copyCommand the command that copies everything instead, which is suggested if `pg_rewind` fails
  */
 export function byRewind(
   node: string,
   host: string,
-  { isStopped, byCopying }: { readonly isStopped: boolean; readonly byCopying: string },
+  { isStopped, copyCommand }: { readonly isStopped: boolean; readonly copyCommand: string },
 ): Replacement {
   const explain = (output: string) => {
     const reason = /pg_rewind: error: (.*)/.exec(output)?.[1];
-    return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: byCopying };
+    return reason === undefined ? null : { message: `pg_rewind cannot repair ${node}: ${reason}.`, fix: copyCommand };
   };
   const dryRunStep = commandsStep('try', 'Try pg_rewind without changes', [[rewindTo(node, host, '--dry-run')]], {
     explain,

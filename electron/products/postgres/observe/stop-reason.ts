@@ -63,7 +63,8 @@ export class StopReason {
     if (lines !== null && now() - this.#checkedAt >= intervalsMs.settings) await this.#checkSettings();
     const previous = JSON.stringify(this.found);
     const quote = this.#badSetting ?? whyStopped(lines ?? []);
-    // `neverRan` stays true without a reason, because the log of a first start exists a moment before the server does.
+    // Once true, `neverRan` stays true until the log names a reason, because the log of a first start exists a moment
+    // before the server does.
     this.found = {
       quote,
       neverRan: quote === null && (lines === null || lines.length === 0 || this.found?.neverRan === true),

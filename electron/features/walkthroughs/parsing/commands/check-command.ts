@@ -11,19 +11,19 @@ import { variablesIn } from '../../variables.ts';
  */
 export function checkCommand(
   { node, text }: { readonly node: string; readonly text: string },
-  reading: Reading,
+  context: Reading,
   add: Add,
   warn: Add,
 ): void {
   const { bare, missing, expanded } = scanShell(text);
-  if (reading.removed.has(node)) warn(`An earlier command removes ${node}.`);
+  if (context.removed.has(node)) warn(`An earlier command removes ${node}.`);
   if (missing !== null) warn(`This command lacks ${missing}.`);
   if ([...text.matchAll(/\\[ \t]+$/gm)].some(({ index }) => bare[index] === '_' && /\s/.test(bare[index - 1] ?? '')))
     warn('A space after `\\` keeps this command from continuing in the next line.', 'Remove the space.');
   const [, sign, rest = ''] = /^(> |\$(?=[a-z]))(.*)/.exec(text) ?? [];
-  if (sign !== undefined && !rest.startsWith('.') && looksLikeCommand(rest, reading))
+  if (sign !== undefined && !rest.startsWith('.') && looksLikeCommand(rest, context))
     warn(`\`${sign.trim()}\` is not read as a prompt here.`, 'If it is one, write `$` and a space.');
-  checkVariables(text, expanded, reading, add, warn);
+  checkVariables(text, expanded, context, add, warn);
 }
 
 /** Matches the variables that a shell sets itself. */
@@ -33,8 +33,8 @@ const shellVariables = /^(?:_|PWD|OLDPWD|HOME|PATH|USER|HOSTNAME|SHELL|RANDOM|SE
  * Reports variables that would be empty. Unknown ones in capitals are accepted, because they can come from the node's
  * environment, e.g. `$PGDATA`.
  */
-function checkVariables(text: string, expanded: ReadonlySet<string>, reading: Reading, add: Add, warn: Add): void {
-  const { saved, assigned, nodes } = reading;
+function checkVariables(text: string, expanded: ReadonlySet<string>, context: Reading, add: Add, warn: Add): void {
+  const { saved, assigned, nodes } = context;
   const assignedHere = listAssignedVariables(text);
   for (const name of variablesIn(text)) {
     if (

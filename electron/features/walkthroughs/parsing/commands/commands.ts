@@ -29,25 +29,25 @@ export interface Asked extends FenceWords {
  * Converts a code block of a walkthrough to command blocks, and to samples of the output between them. The options
  * `save` and `fails` apply to the last command.
  */
-export function readCommands(source: Asked, reading: Reading): readonly Block[] {
+export function readCommands(source: Asked, context: Reading): readonly Block[] {
   const { on, text, at, firstLine, language, isGuess } = source;
-  const { problems } = reading;
+  const { problems } = context;
   const add: Add = (...why) => problems.add(at, ...why);
   const getLinePosition = (line: number) => ({ line: firstLine + line, column: 1 });
   const isQuorateCommand = on === 'quorate';
-  if (!isQuorateCommand) refuseUnknownNode(on, reading, add);
+  if (!isQuorateCommand) refuseUnknownNode(on, context, add);
   if (isQuorateCommand && source.save !== null) add('Only the output of a command on a node can be saved.');
-  const isQuery = !isQuorateCommand && isSql(text, language, reading);
+  const isQuery = !isQuorateCommand && isSql(text, language, context);
   const parts = isQuery
-    ? sqlPassages(text, source.save !== null, reading)
-    : readPassages(text, isSession(language), reading, (line, why) => problems.warn(getLinePosition(line), ...why));
+    ? sqlPassages(text, source.save !== null, context)
+    : readPassages(text, isSession(language), context, (line, why) => problems.warn(getLinePosition(line), ...why));
   const passages = isQuorateCommand ? parts.flatMap(splitIntoSingleCommands) : parts;
   const commands = passages.filter(({ is }) => is === 'command');
-  const blockError = validateBlock(source, commands, isQuery, reading);
+  const blockError = validateBlock(source, commands, isQuery, context);
   const faults = [
     ...(blockError === null ? [] : [{ place: at, why: blockError }]),
     ...commands
-      .flatMap((one) => validatePassage(one, source, reading).map(({ line, why }) => ({ line: one.line + line, why })))
+      .flatMap((one) => validatePassage(one, source, context).map(({ line, why }) => ({ line: one.line + line, why })))
       .map(({ line, why }) => ({ place: isQuery ? at : getLinePosition(line), why })),
   ];
   for (const { place, why } of faults)
@@ -58,12 +58,12 @@ export function readCommands(source: Asked, reading: Reading): readonly Block[] 
     if (passage.is === 'output') return { type: 'sample', text: passage.text.trimEnd() };
     const isLast = passage === commands.at(-1);
     const line = passage === commands[0] ? at.line : firstLine + passage.line;
-    const node = isGuess && reading.nodes.includes(passage.host ?? '') ? (passage.host ?? on) : on;
+    const node = isGuess && context.nodes.includes(passage.host ?? '') ? (passage.host ?? on) : on;
     const options = { save: isLast ? source.save : null, fails: isLast && source.fails, volatile: source.volatile };
     return buildCommandBlock(
       { ...options, node: isQuorateCommand ? null : node, text: passage.text, line },
       faults.length === 0,
-      reading,
+      context,
     );
   });
 }
@@ -71,16 +71,16 @@ export function readCommands(source: Asked, reading: Reading): readonly Block[] 
 function buildCommandBlock(
   command: Omit<CommandBlock, 'type' | 'id' | 'action'>,
   isValid: boolean,
-  reading: Reading,
+  context: Reading,
 ): CommandBlock {
   const at = { line: command.line, column: 1 };
-  const add: Add = (...why) => reading.problems.add(at, ...why);
+  const add: Add = (...why) => context.problems.add(at, ...why);
   const { text, node } = command;
-  if (node !== null) checkCommand({ node, text }, reading, add, (...why) => reading.problems.warn(at, ...why));
-  const action = node === null && isValid ? readOwn(command, reading, add) : null;
+  if (node !== null) checkCommand({ node, text }, context, add, (...why) => context.problems.warn(at, ...why));
+  const action = node === null && isValid ? readOwn(command, context, add) : null;
   // Register the saved name only after the validation, because a command cannot use its own output.
-  if (command.save !== null) reading.saved.add(command.save);
-  return { ...command, type: 'command', id: reading.nextId('command'), action };
+  if (command.save !== null) context.saved.add(command.save);
+  return { ...command, type: 'command', id: context.nextId('command'), action };
 }
 
 /** Splits a passage of Quorate's own commands into one passage per command, because no shell runs them. */
@@ -103,19 +103,19 @@ function validateBlock(
   { text, language }: Asked,
   commands: readonly Passage[],
   isQuery: boolean,
-  reading: Reading,
+  context: Reading,
 ): Why | null {
-  const { recipe } = reading;
+  const { recipe } = context;
   if (text.trim() === '') return ['This command is empty.'];
   if (commands.every((command) => scanShell(command.text).bare.trim() === ''))
     return ['This command has only comments, so it does nothing.', 'If `#` is the prompt of root, remove it.'];
-  if (isQuery && recipe !== null && sqlClientOf(reading) === null)
+  if (isQuery && recipe !== null && sqlClientOf(context) === null)
     return [`This is SQL, but ${recipe.title} has no SQL client.`, 'Write the command that passes it to a database.'];
   const isData =
     /^\s*(?:[\w.-]+:(?:\s|$)|\{\s*"|\[\s*["{\n]|\[[\w.-]+\]\s*\n|---|<[?\w]|[\w.]+ = |(?:import|def) |print\()/.test(
       text,
     );
-  if (isData && !isShell(language) && !isQuery && !looksLikeCommand(text, reading))
+  if (isData && !isShell(language) && !isQuery && !looksLikeCommand(text, context))
     return [
       `This is ${language === '' ? 'the text of a file' : language}, but a shell would run it.`,
       "To write a file, put it between `cat > FILE <<'EOF'` and `EOF`. To only show it, leave out the node.",

@@ -13,12 +13,12 @@ import { neededRecipe } from '../../needed-recipe.ts';
 
 /**
  * Parses a `quorate` command of a walkthrough into an action, and validates it against the lab as it is at that point.
- * Added and removed nodes are recorded in `reading` for the later commands. Returns null if the command cannot be
+ * Added and removed nodes are recorded in `context` for the later commands. Returns null if the command cannot be
  * parsed.
  */
 export function readOwn(
   { text, fails }: Pick<CommandBlock, 'text' | 'fails'>,
-  reading: Reading,
+  context: Reading,
   add: Add,
 ): LabAction | null {
   const action = readAction(text);
@@ -26,10 +26,10 @@ export function readOwn(
     add(action);
     return null;
   }
-  const { recipe, nodes, removed } = reading;
+  const { recipe, nodes, removed } = context;
   for (const name of variablesIn(text))
-    if (reading.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
-  if (action.verb === 'deploy') return readDeploy(action.input, reading, add);
+    if (context.saved.has(name)) add(`Commands of Quorate cannot use saved outputs such as $${name}.`);
+  if (action.verb === 'deploy') return readDeploy(action.input, context, add);
   if (recipe?.canResize === false && action.verb.endsWith('-member'))
     add(`Nodes cannot be added to or removed from ${recipe.title}.`);
   if (action.verb === 'add-member') {
@@ -38,8 +38,8 @@ export function readOwn(
   } else if (action.verb === 'replace-member' && removed.has(action.node)) {
     removed.delete(action.node);
   } else if (action.verb === 'do') {
-    if (recipe !== null) refuseUnknownAction(action, reading, recipe, add);
-  } else for (const word of listTargets(action)) if (!isAuxiliary(word, reading)) refuseUnknownWord(word, reading, add);
+    if (recipe !== null) refuseUnknownAction(action, context, recipe, add);
+  } else for (const word of listTargets(action)) if (!isAuxiliary(word, context)) refuseUnknownWord(word, context, add);
   if (action.verb === 'remove-member' && !fails) removed.add(action.node);
   return action;
 }
@@ -55,12 +55,12 @@ function listTargets(action: LabAction): readonly string[] {
 /**
  * Validates a `quorate deploy`, and switches the context to the new lab, which the rest of the walkthrough is about.
  */
-function readDeploy(input: RequestInput, reading: Reading, add: Add): LabAction | null {
+function readDeploy(input: RequestInput, context: Reading, add: Add): LabAction | null {
   try {
-    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: reading.recipes, taken: [] });
+    const { recipe, recipeVersion, nodes, settings } = readRequest(input, { recipes: context.recipes, taken: [] });
     const recipeReference = isRecipePath(input.recipe) ? { recipe, recipeVersion } : { recipe };
-    const info = neededRecipe(reading.recipes, recipeReference);
-    if (info !== undefined) reading.replaceLab(info, nodes);
+    const info = neededRecipe(context.recipes, recipeReference);
+    if (info !== undefined) context.replaceLab(info, nodes);
     const givenSettings = Object.keys(input.settings ?? {}).map((key) => [key, settings[key] ?? '']);
     return {
       verb: 'deploy',

@@ -55,7 +55,7 @@ export const hasPrompt = (text: string): boolean =>
 export function readPassages(
   text: string,
   isSession: boolean,
-  reading: Pick<Reading, 'recipe' | 'recipes'>,
+  context: Pick<Reading, 'recipe' | 'recipes'>,
   warn: (line: number, why: Why) => void,
 ): readonly Passage[] {
   const lines = text.split('\n');
@@ -63,9 +63,10 @@ export function readPassages(
   const nonEmptyLines = lines.filter((line) => line.trim() !== '');
   const hasOnlyHashes = nonEmptyLines.every((line) => afterHash(line) !== undefined);
   const isRootCommand = (line: string) => {
-    const rest = afterHash(line);
+    const afterPrompt = afterHash(line);
     return (
-      rest !== undefined && (looksLikeCommand(rest, reading) || (isSession && hasOnlyHashes && /^[a-z]/.test(rest)))
+      afterPrompt !== undefined &&
+      (looksLikeCommand(afterPrompt, context) || (isSession && hasOnlyHashes && /^[a-z]/.test(afterPrompt)))
     );
   };
   const comment: Why = ['This line is a comment, so it does not run.', 'If `#` is the prompt of root, write `$`.'];
@@ -96,7 +97,7 @@ export function readPassages(
         : line.slice(promptMatch[0].length);
     if (first === undefined) {
       if (isRootCommand(line) || (isHashPrompt && isSession && /^# [a-z]/.test(line))) warn(index, comment);
-      else if (looksLikeCommand(line, reading) && /^\S+ [a-z-]/.test(line) && passages.at(-1)?.is === 'command')
+      else if (looksLikeCommand(line, context) && /^\S+ [a-z-]/.test(line) && passages.at(-1)?.is === 'command')
         warn(index, ['This line has no prompt, so it is shown as output.', 'If it is a command, begin it with `$ `.']);
       if (line.trim() !== '' || passages.at(-1)?.is === 'output') append({ is: 'output', text: line, line: index });
     } else if (first.trim() !== '') {

@@ -18,27 +18,27 @@ export const sqlClientOf = ({ recipe, recipes }: Recipes): SqlClient | null =>
 const allClients = ({ recipes }: Recipes) => [...recipes.values()].flatMap(({ sql }) => sql ?? []);
 
 /** Whether the language of a fence is SQL. */
-export const isSqlLanguage = (language: string, reading: Recipes): boolean =>
-  language === 'sql' || allClients(reading).some(({ languages }) => languages.includes(language));
+export const isSqlLanguage = (language: string, context: Recipes): boolean =>
+  language === 'sql' || allClients(context).some(({ languages }) => languages.includes(language));
 
 /**
  * Whether a code block is meant for a database and not for a shell. Some keywords are also shell commands, e.g. `set`
  * and `truncate`, so they must be in capitals unless the fence's language is SQL.
  */
-export function isSql(text: string, language: string, reading: Recipes): boolean {
+export function isSql(text: string, language: string, context: Recipes): boolean {
   const start = text.replace(/^(?:\s*--.*\n)*\s*/, '');
-  const hasSqlLanguage = isSqlLanguage(language, reading);
+  const hasSqlLanguage = isSqlLanguage(language, context);
   if (/^\w+=[#>] /.test(start) || new RegExp(`^(?:${keywords})(?:[\\s;]|$)`, hasSqlLanguage ? 'i' : '').test(start))
     return true;
-  const callsClient = allClients(reading).some(({ program }) => start.split(/\W/).includes(program));
+  const callsClient = allClients(context).some(({ program }) => start.split(/\W/).includes(program));
   return hasSqlLanguage && (start.startsWith('\\') || (start.trimEnd().endsWith(';') && !callsClient));
 }
 
 /**
  * Converts an SQL block to the shell command that runs it, and the output between its prompts. See `SqlClient.command`.
  */
-export function sqlPassages(text: string, isSaved: boolean, reading: Recipes): readonly Passage[] {
-  const client = sqlClientOf(reading) ?? allClients(reading)[0];
+export function sqlPassages(text: string, isSaved: boolean, context: Recipes): readonly Passage[] {
+  const client = sqlClientOf(context) ?? allClients(context)[0];
   const { line, printed } = client?.command(text, isSaved) ?? { line: text, printed: '' };
   return [
     { is: 'command', text: line, line: 0 },
