@@ -8,10 +8,13 @@ import { comparison, limit, roundsOr, type Result } from './measure.ts';
 import { plainEnvironment } from './plain-environment.ts';
 
 const dist = join(import.meta.dirname, '..', 'dist');
-/** Milliseconds per sample. It must be long, because the kernel counts processor time in ticks of 10 ms. */
-const watched = 2500;
+/** The duration of one sample. It must be long, because the kernel counts CPU time in ticks of 10 ms. */
+const sampleDurationMs = 2500;
 
-/** CPU time so far in milliseconds, and resident memory in MiB (`/proc/PID/stat`, `/proc/PID/status`, proc(5)). */
+/**
+ * Returns a process's CPU time so far in milliseconds, and its resident memory in MiB (`/proc/PID/stat`,
+ * `/proc/PID/status`, proc(5)).
+ */
 export function usage(pid: number): { cpu: number; memory: number } {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   const memory = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1];
@@ -34,7 +37,9 @@ export async function startDoor(
   return { child, url };
 }
 
-/** The idle backend: CPU in percent of one core, and memory compared with an empty Node process. */
+/**
+ * Measures the idle backend: its CPU use in percent of one core, and its memory compared with an empty Node process.
+ */
 export async function benchIdle(): Promise<Result[]> {
   const { child } = await startDoor();
   const bare = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1e6)'], {
@@ -47,9 +52,9 @@ export async function benchIdle(): Promise<Result[]> {
     const samples: { readonly cpu: number; readonly memory: number; readonly bare: number }[] = [];
     while (samples.length < roundsOr(8)) {
       const before = usage(child.pid ?? 0);
-      await delay(watched);
+      await delay(sampleDurationMs);
       const after = usage(child.pid ?? 0);
-      const cpu = (100 * (after.cpu - before.cpu)) / watched;
+      const cpu = (100 * (after.cpu - before.cpu)) / sampleDurationMs;
       samples.push({ cpu, memory: after.memory, bare: usage(bare.pid ?? 0).memory });
     }
     const all = (key: 'cpu' | 'memory' | 'bare') => samples.map((sample) => sample[key]);

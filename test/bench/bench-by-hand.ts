@@ -11,14 +11,17 @@ import { openSubject, stepTimes, type Timed } from './subject.ts';
 const rounds = roundsOr(8);
 const reference = { name: 'bench-raw-sync', mgmt: '172.27.103' };
 
-/** Time until a lab is healthy, compared with the fewest engine calls with the same image, daemons and commands. */
+/**
+ * Measures the time until a lab of `ovn-active-backup` is healthy, compared with a minimal deployment through direct
+ * engine calls that uses the same image, daemons and commands.
+ */
 export const benchActiveBackup = (): Promise<Result[]> =>
   benchDeploy('ovn-active-backup deploy', 'ovn-active-backup', { demo: false }, deployActiveBackup);
 
-/** The same for PostgreSQL with two standbys. */
+/** Measures the deployment of PostgreSQL with two standbys, compared with direct engine calls. */
 export const benchPostgres = (): Promise<Result[]> => benchDeploy('postgres deploy', 'postgres', {}, deployPostgres);
 
-/** The same for two hosts with one database. */
+/** Measures the deployment of `openattic` (two hosts with one database), compared with direct engine calls. */
 export const benchOpenattic = (): Promise<Result[]> =>
   benchDeploy('openattic deploy', 'openattic', {}, deployOpenattic);
 

@@ -13,7 +13,7 @@ const folder = join(import.meta.dirname, 'renderer');
 const healthy: Shape = { nodes: 3, leaders: { cluster: 2, nb: 1, sb: 3 }, terms: { cluster: 2, nb: 3, sb: 2 } };
 const viewport = { width: 1440, height: 900 };
 /** Milliseconds between two views that differ in one node. */
-const tick = 250;
+const viewIntervalMs = 250;
 
 /**
  * Milliseconds per frame while the canvas is panned and zoomed with one wheel event per frame, and one node changes
@@ -34,7 +34,7 @@ export async function benchCanvas(): Promise<Result[]> {
       const door = await openStagedDoor(folder, view, record(view, null));
       await openPage(page, door.url);
       await page.locator('[data-node]').last().waitFor();
-      const late: number[] = [];
+      const p95FrameTimesMs: number[] = [];
       const name = `frame of the canvas, ${nodes} nodes`;
       const result = await compare({
         name,
@@ -43,10 +43,10 @@ export async function benchCanvas(): Promise<Result[]> {
         bar,
         subject: async () => {
           await page.bringToFront();
-          const ticking = ticks(door, view);
+          const ticking = startViewUpdates(door, view);
           try {
             const spans = await frames(page, '.svelte-flow__pane');
-            late.push(percentile(spans, 0.95));
+            p95FrameTimesMs.push(percentile(spans, 0.95));
             return mean(spans);
           } finally {
             clearInterval(ticking);
@@ -59,7 +59,7 @@ export async function benchCanvas(): Promise<Result[]> {
       });
       results.push({
         ...result,
-        where: [`95 of 100 frames of the canvas took at most ${format(percentile(late, 0.5))} ms`],
+        where: [`95 of 100 frames of the canvas took at most ${format(percentile(p95FrameTimesMs, 0.5))} ms`],
       });
       await page.close();
       await door.close();
@@ -70,8 +70,8 @@ export async function benchCanvas(): Promise<Result[]> {
   }
 }
 
-/** Sends views that differ only in one node, which is alternately paused and running. */
-function ticks(door: StagedDoor, view: LabView): NodeJS.Timeout {
+/** Periodically sends the page a lab view in which a different node is paused. Returns the interval timer. */
+function startViewUpdates(door: StagedDoor, view: LabView): NodeJS.Timeout {
   let round = 0;
   return setInterval(() => {
     round += 1;
@@ -83,5 +83,5 @@ function ticks(door: StagedDoor, view: LabView): NodeJS.Timeout {
         index === paused ? { ...node, state: 'paused', since: Date.now() } : node,
       ),
     });
-  }, tick);
+  }, viewIntervalMs);
 }

@@ -6,7 +6,8 @@ import { openSubject } from './subject.ts';
 const lab = 'bench-challenge';
 
 /**
- * The start of a challenge until its report, compared with the deploy of the same lab. Each round has another trouble.
+ * Measures the time from starting a challenge until it is running, compared with deploying the same lab. Each round
+ * uses a different seed to choose the trouble.
  */
 export async function benchChallenge(): Promise<Result[]> {
   const subject = await openSubject();

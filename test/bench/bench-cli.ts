@@ -9,8 +9,8 @@ import { openSubject, type Subject } from './subject.ts';
 import { checksOf, execInAll, inspectChecks, lookByHand, ownChecks } from './reference-look.ts';
 
 const lab = 'bench-cli';
-/** The `dist/cli.js` of another version, which then runs in the same rounds. */
-const other = process.env['QUORATE_BENCH_OTHER'];
+/** The path of another version's `dist/cli.js`. If set, that version is measured in the same rounds. */
+const otherCliPath = process.env['QUORATE_BENCH_OTHER'];
 
 const commands = [
   { words: ['--version'], bar: 3 },
@@ -21,7 +21,7 @@ const commands = [
 
 /** Time from the start of a command to its end, with one lab of `ovn-raft`, compared with `node -e 0`. */
 export async function benchCli(): Promise<Result[]> {
-  await inQuorate((subject) => subject.deploy({ recipe: 'ovn-raft', name: lab }));
+  await withBackend((subject) => subject.deploy({ recipe: 'ovn-raft', name: lab }));
   try {
     const withChecks = await compare({
       name: "quorate inspect, against OVN's own commands",
@@ -33,11 +33,14 @@ export async function benchCli(): Promise<Result[]> {
     });
     return [...commands.map(({ words, bar }) => measure(words, bar)), withChecks, ...(await againstAllChecks())];
   } finally {
-    await inQuorate((subject) => subject.destroy(lab));
+    await withBackend((subject) => subject.destroy(lab));
   }
 }
 
-/** Shows how much of the limit of `inspect` its checks take without Quorate: a bare Node, and then OVN's commands. */
+/**
+ * Measures how much of the time budget of `inspect` its checks need without Quorate: the start of an empty Node
+ * process, followed by OVN's commands.
+ */
 async function againstAllChecks(): Promise<Result[]> {
   const bare = () => Promise.resolve(runTime(['-e', '0']));
   const checks = async () => (await bare()) + (await timed(() => execInAll(lab, checksOf(inspectChecks))));
@@ -50,7 +53,7 @@ async function againstAllChecks(): Promise<Result[]> {
 }
 
 /** Closes the backend afterwards, so that it does not observe the lab while commands are measured. */
-async function inQuorate(work: (subject: Subject) => Promise<unknown>): Promise<void> {
+async function withBackend(work: (subject: Subject) => Promise<unknown>): Promise<void> {
   const subject = await openSubject();
   await work(subject).finally(() => subject.close());
 }
@@ -61,7 +64,7 @@ function measure(words: readonly string[], bar: number): Result {
   const runs = [
     () => runTime(['-e', '0']),
     () => runTime([cli, ...words]),
-    ...(other === undefined ? [] : [() => runTime([other, ...words], { XDG_CACHE_HOME: otherCache })]),
+    ...(otherCliPath === undefined ? [] : [() => runTime([otherCliPath, ...words], { XDG_CACHE_HOME: otherCache })]),
   ];
   const turns = runs.map((run) => ({ run, samples: [] as number[] }));
   try {
@@ -79,7 +82,7 @@ function measure(words: readonly string[], bar: number): Result {
   return { ...result, where: [`${format(beyond(ours))} ms beyond Node's start, ${share}`] };
 }
 
-/** Milliseconds that Node runs with these arguments. @throws if it fails */
+/** Runs Node with these arguments and returns the elapsed milliseconds. @throws if Node exits with a non-zero status */
 function runTime(line: readonly string[], variables: NodeJS.ProcessEnv = {}): number {
   const env = { ...plainEnvironment, ...variables };
   const begun = performance.now();

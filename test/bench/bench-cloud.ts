@@ -18,7 +18,7 @@ import { plainEnvironment } from './plain-environment.ts';
 const lab = 'bench-cloud';
 const packet = [lab, 'p0-web-0', 'p0-db-0', '--tcp', '5432'];
 
-/** @throws unless it ends with 0 */
+/** Runs a program and returns its standard output. @throws if it exits with a non-zero status */
 const run = async (program: string, ...words: readonly string[]) =>
   (await promisify(execFile)(program, words, { env: plainEnvironment, maxBuffer: 2 ** 28, timeout: 600_000 })).stdout;
 const quorate = (...words: readonly string[]) => run(process.execPath, join(import.meta.dirname, 'cli.js'), ...words);
@@ -32,8 +32,8 @@ async function timed(work: () => Promise<unknown>): Promise<number> {
 }
 
 /**
- * The Northbound of a cloud, through the command line: 600 ports in a lab with default settings, and 6,000 against
- * OVN's own commands.
+ * Benchmarks the command line with a cloud-sized OVN Northbound database. With 600 ports, it checks that commands
+ * succeed in a lab with default settings. With 6,000, it compares their times with OVN's own commands.
  */
 export async function benchCloud(chosen: ReadonlySet<string>): Promise<Result[]> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-cloud-'));
@@ -46,8 +46,10 @@ export async function benchCloud(chosen: ReadonlySet<string>): Promise<Result[]>
   const large = () => deploy(6000, '--memory', '4096', '--set', 'electionTimer=16000');
   try {
     return [
-      ...(chosen.has('cloud-600') ? [await deploy(600).then(() => everything(file))] : []),
-      ...(chosen.has('cloud-6000') ? [await loading(large, file), ...(await tracing()), ...(await viewing())] : []),
+      ...(chosen.has('cloud-600') ? [await deploy(600).then(() => countFailingCommands(file))] : []),
+      ...(chosen.has('cloud-6000')
+        ? [await measureLoad(large, file), ...(await measureTrace()), ...(await measureNetworkView())]
+        : []),
     ];
   } finally {
     await rm(folder, { recursive: true });
@@ -55,7 +57,7 @@ export async function benchCloud(chosen: ReadonlySet<string>): Promise<Result[]>
   }
 }
 
-async function everything(file: string): Promise<Result> {
+async function countFailingCommands(file: string): Promise<Result> {
   const workload = (node: string, kind: string) =>
     ['do', lab, 'add-workload', node, '--set', `switch=p0-${kind}`, '--set', `name=p0-${kind}-0`] as const;
   const commands = [
@@ -73,8 +75,8 @@ async function everything(file: string): Promise<Result> {
   return limit({ name, unit: 'fail', judged: 'worst', bar: 0, samples: [where.length], where });
 }
 
-/** Each load gets a new lab, and ends when the Southbound has the network. */
-function loading(deploy: () => Promise<void>, file: string): Promise<Result> {
+/** Measures loading the database into a new lab, until the Southbound database contains the network. */
+function measureLoad(deploy: () => Promise<void>, file: string): Promise<Result> {
   const byHand = async () => {
     await run('docker', 'cp', file, `${lab}-node-1:/tmp/cloud.db`);
     await inNode(`ovsdb-tool convert /tmp/cloud.db /usr/share/ovn/ovn-nb.ovsschema
@@ -92,10 +94,10 @@ function loading(deploy: () => Promise<void>, file: string): Promise<Result> {
 }
 
 /**
- * A trace has the way there and the answer, for which ovn-trace runs twice. It is also compared with the first run
- * alone.
+ * Measures a trace. It covers the request and the reply, so it is compared with two runs of ovn-trace, and also with
+ * the first run alone.
  */
-async function tracing(): Promise<Result[]> {
+async function measureTrace(): Promise<Result[]> {
   const commands = { there: '', back: '' };
   const [traces, firstRuns]: [number[], number[]] = [[], []];
   const trace = async () => {
@@ -115,7 +117,7 @@ async function tracing(): Promise<Result[]> {
   return [both, comparison({ ...contest, name: 'the same, against one way' }, traces.slice(1), firstRuns.slice(1))];
 }
 
-async function viewing(): Promise<Result[]> {
+async function measureNetworkView(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const door = await startDoor();
   try {

@@ -12,11 +12,11 @@ const inNode = async (line: string) => (await run('docker', ['exec', container, 
 const quorate = (...words: string[]) => peakOf(words);
 
 /**
- * `cp`: 1 GiB in and out. `logs`: the memory for a log of 200 MiB. Both with one node of `postgres`, which has its
- * default memory.
+ * Benchmarks copying 1 GiB into and out of a node (part `cp`), and the memory needed to read a log of 200 MiB (part
+ * `logs`). Both use one `postgres` node with its default memory limit.
  */
 export async function benchCopy(parts: ReadonlySet<string>): Promise<Result[]> {
-  // `/tmp` can be kept in memory.
+  // Use `/var/tmp`, because `/tmp` may be a RAM-backed file system.
   const folder = await mkdtemp('/var/tmp/quorate-bench-');
   try {
     await quorate('deploy', 'postgres', '--name', lab, '--nodes', '1');
@@ -34,7 +34,7 @@ async function copies(folder: string): Promise<Result[]> {
   const contest = (name: string, ours: [string, string], theirs: [string, string], clear: () => Promise<unknown>) => {
     const timed = async (work: () => Promise<unknown>) => {
       await clear();
-      // The disk would still be busy with the round before.
+      // Flush first, or the disk would still be busy with the previous round's writes.
       await run('sync', []);
       const begun = performance.now();
       await work();
@@ -59,7 +59,8 @@ async function copies(folder: string): Promise<Result[]> {
 }
 
 /**
- * The highest resident memory of the copy's program in MiB. Looking for it takes time, so this is a copy of its own.
+ * Returns the peak resident memory of `quorate-copy` in the node, in MiB. Polling for the process takes time, so this
+ * runs a separate, untimed copy.
  */
 async function peakInNode(from: string, to: string): Promise<number> {
   const watch = `for try in $(seq 1500); do pid=$(pgrep -ox quorate-copy) && break; sleep 0.02; done

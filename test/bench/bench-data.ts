@@ -19,7 +19,7 @@ const inNode = async (node: string, script: string, count = 0) =>
  * quarter of the data. `data-memory`: the memory of the command line, which contains the backend, for 2 GiB of SQL.
  */
 export async function benchData(parts: ReadonlySet<string>): Promise<Result[]> {
-  // `/tmp` can be kept in memory.
+  // Use `/var/tmp`, because `/tmp` may be a RAM-backed file system.
   const folder = await mkdtemp('/var/tmp/quorate-bench-');
   const results: Result[] = [];
   try {

@@ -23,13 +23,13 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
   const image = await images.ensure('ovn', () => {}, new AbortController().signal);
   const lab = 'bench-lab';
   const runs: Timed[] = [];
-  const keep = (timed: Timed, round: number) => {
+  const recordRun = (timed: Timed, round: number) => {
     if (round > 0) runs.push(timed);
     return timed.ms;
   };
   const deployed = (recipe: string) => async (round: number) => {
     try {
-      return keep(await subject.deploy({ recipe, name: lab }), round);
+      return recordRun(await subject.deploy({ recipe, name: lab }), round);
     } finally {
       await subject.destroy(lab).catch(() => {});
     }
@@ -65,7 +65,7 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
         bar: 1.1,
         subject: async (round) => {
           await subject.deploy({ recipe: 'ovn-raft', name: lab });
-          return keep(await subject.destroy(lab), round);
+          return recordRun(await subject.destroy(lab), round);
         },
         reference: async () => {
           await deployReference(docker, image, reference);
@@ -78,7 +78,10 @@ export async function benchDeploy(parts: ReadonlySet<string>): Promise<Result[]>
   return results;
 }
 
-/** Keys of MicroOVN's kind. The reference does not pay for making them. */
+/**
+ * Adds TLS keys like MicroOVN's to the reference lab. They are generated in advance, so that their generation is not
+ * timed.
+ */
 function withKeys(lab: ReferenceLab): ReferenceLab {
   const issuer = issueCertificate({ subject: [['CN', 'bench CA']], days: 1, isCa: true });
   const { key, certificate } = issueCertificate({ subject: [['CN', 'bench']], days: 1, issuer });

@@ -15,7 +15,10 @@ import { openSubject, stepTimes, type Subject, type Timed } from './subject.ts';
 /** The shipped recipe folders, with the percent of a core that watching three idle nodes may cost. */
 const watchBars = { etcd: 4.5, patroni: 6.2, valkey: 5.6 };
 
-/** In milliseconds. A sample includes the rarest probe of a client. */
+/**
+ * The settling time and the sample duration, in milliseconds. A sample is long enough to include a client's least
+ * frequent probe.
+ */
 const times = { start: 6000, sample: 20_000 };
 
 const docker = new Docker();
@@ -28,9 +31,9 @@ export async function benchFolders(parts: ReadonlySet<string>): Promise<Result[]
   const results: Result[] = [];
   try {
     for (const [recipe, bar] of Object.entries(watchBars)) {
-      if (parts.has(`deploy-${recipe}`)) results.push(await deploying(subject, recipe));
+      if (parts.has(`deploy-${recipe}`)) results.push(await measureDeploy(subject, recipe));
       if (parts.has(`watch-${recipe}`))
-        results.push(...(await withLab(subject, recipe, (nodes) => watching(subject, nodes, recipe, bar))));
+        results.push(...(await withLab(subject, recipe, (nodes) => measureObserverCost(subject, nodes, recipe, bar))));
     }
     return results;
   } finally {
@@ -38,7 +41,7 @@ export async function benchFolders(parts: ReadonlySet<string>): Promise<Result[]
   }
 }
 
-/** @param use gets the ids of its nodes */
+/** Deploys a lab, calls `use`, and destroys the lab. @param use receives the nodes' ids and the deployment's timing */
 async function withLab<T>(
   subject: Subject,
   recipe: string,
@@ -57,7 +60,7 @@ async function withLab<T>(
 }
 
 /** Time until a lab is healthy, compared with the commands of its recipe alone. */
-async function deploying(subject: Subject, recipe: string): Promise<Result> {
+async function measureDeploy(subject: Subject, recipe: string): Promise<Result> {
   const path = join(packageRoot, 'resources', 'recipes', recipe, 'recipe.yaml');
   const file = readRecipeFile(readFileSync(path, 'utf8')).recipe;
   if (file === null) throw new Error(`${path} has mistakes.`);
@@ -82,10 +85,15 @@ async function deploying(subject: Subject, recipe: string): Promise<Result> {
 }
 
 /**
- * What an idle lab costs with a watcher beyond its cost without one, and that the open backend of `subject` leaves it
- * alone.
+ * Measures the extra CPU that an idle lab uses while it is observed. Also checks that the open backend of `subject`
+ * runs no programs in the nodes while the lab is not observed.
  */
-async function watching(subject: Subject, nodes: readonly string[], recipe: string, bar: number): Promise<Result[]> {
+async function measureObserverCost(
+  subject: Subject,
+  nodes: readonly string[],
+  recipe: string,
+  bar: number,
+): Promise<Result[]> {
   const rounds: (Unwatched & { readonly watched: number })[] = [];
   for (let round = 0; round < roundsOr(3); round++) {
     const without = await unwatched(nodes);
@@ -114,7 +122,7 @@ async function watching(subject: Subject, nodes: readonly string[], recipe: stri
 }
 
 interface Unwatched {
-  /** Percent of a core, for all nodes. */
+  /** The CPU use of all nodes without an observer, in percent of one core. */
   readonly alone: number;
   readonly programs: number;
 }
@@ -126,7 +134,9 @@ async function unwatched(nodes: readonly string[]): Promise<Unwatched> {
   return { alone, programs: await programsSince(since, nodes) };
 }
 
-/** The programs that the engine has started in these nodes since then, and those that still run. */
+/**
+ * Counts the programs that the engine has started in these nodes since the timestamp `since`, plus those still running.
+ */
 async function programsSince(since: number, nodes: readonly string[]): Promise<number> {
   const filters = { container: [...nodes], event: ['exec_start'] };
   const started = await text(await docker.getEvents({ since: since / 1000, until: Date.now() / 1000, filters }));

@@ -12,7 +12,10 @@ const cli = join(import.meta.dirname, 'cli.js');
 const port = 7000;
 const connections = 500;
 
-/** Sends as much as each client takes, and reads what they send while the file `/tmp/read` exists. */
+/**
+ * A Perl server that sends data as fast as each client accepts it, and reads from the clients only while `/tmp/read`
+ * exists.
+ */
 const server = String.raw`
   use IO::Socket::INET;
   $SIG{PIPE} = 'IGNORE';
@@ -79,7 +82,8 @@ async function measure({ workbench: { engine } }: Subject): Promise<Result[]> {
   };
   try {
     const [address] = await once(forward.stdout, 'data', { signal: AbortSignal.timeout(60_000) });
-    while (clients.length < connections) clients.push(await flooding(Number(String(address).split(':')[1])));
+    while (clients.length < connections)
+      clients.push(await connectFloodingClient(Number(String(address).split(':')[1])));
     const stalled = await sampled('that are stalled');
     await sh('touch /tmp/read');
     for (const client of clients) client.resume();
@@ -92,8 +96,8 @@ async function measure({ workbench: { engine } }: Subject): Promise<Result[]> {
 
 const piece = Buffer.alloc(65_536);
 
-/** A client that sends as much as is taken, and does not read. Resolves when the server has answered. */
-async function flooding(local: number): Promise<Socket> {
+/** Connects a client that writes as fast as possible and does not read. Resolves once the server has sent data. */
+async function connectFloodingClient(local: number): Promise<Socket> {
   const client = connect(local, '127.0.0.1').on('error', () => client.destroy());
   await once(client, 'readable', { signal: AbortSignal.timeout(60_000) });
   const send = (error?: Error | null) => void (error ?? client.write(piece, (next) => setImmediate(send, next)));

@@ -11,9 +11,9 @@ const stopped = 100;
 const { signal } = new AbortController();
 
 /**
- * `t`: time until a lab on three hosts is healthy, compared with the same lab on this machine. `u`: how the time to
- * create, start and list nodes grows with their number. The hosts are containers of this machine, so no real network is
- * measured.
+ * Part `deploy-hosts` measures the time until a lab on three hosts is healthy, compared with the same lab on this
+ * machine. Part `hosts` measures how the time to create, start and list nodes grows with their number. The hosts are
+ * containers on this machine, so no real network is measured.
  * @param parts the names of the selected parts
  */
 export async function benchHosts(parts: ReadonlySet<string>): Promise<Result[]> {
@@ -94,7 +94,7 @@ async function benchGrowth(engine: Engine): Promise<Result[]> {
     );
     await Promise.all(ids.map((id) => engine.nodes.remove(id)));
   }
-  // They end with the cluster.
+  // These nodes are removed together with the cluster.
   for (let number = 1; number <= stopped; number += 2)
     await Promise.all([number, number + 1].map((one) => engine.nodes.create(spec(one), signal)));
   const asked = performance.now();

@@ -14,7 +14,7 @@ const database = 'OVN_Northbound';
 const control = '/var/run/ovn/ovnnb_db.ctl';
 
 /** A leader, and when it was noticed, in milliseconds by the clock of this machine. */
-interface Sight {
+interface LeaderObservation {
   readonly node: string;
   readonly at: number;
 }
@@ -32,8 +32,8 @@ export async function benchLeader(): Promise<Result[]> {
   try {
     await subject.deploy({ recipe: 'ovn-raft', name: lab });
     const { nodes } = await engine.list(lab);
-    const reported: Sight[] = [];
-    const shown: Sight[] = [];
+    const reported: LeaderObservation[] = [];
+    const shown: LeaderObservation[] = [];
     for (const { id, node } of nodes)
       sessions.push(await monitor(engine, id, () => reported.push({ node, at: Date.now() })));
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
@@ -100,7 +100,7 @@ async function monitor(engine: NodeAccess, id: string, onLeads: () => void): Pro
  * Opens the lab's page and reports each new leader of the Northbound on a card, with the time of the frame that shows
  * it.
  */
-async function watchPage(page: Page, url: string, onLeader: (sight: Sight) => void): Promise<void> {
+async function watchPage(page: Page, url: string, onLeader: (sight: LeaderObservation) => void): Promise<void> {
   await page.exposeFunction('benchLeader', (node: string, at: number) => onLeader({ node, at }));
   await openPage(page, url);
   await page.locator('[data-node] .role').first().waitFor();
@@ -126,7 +126,7 @@ async function watchPage(page: Page, url: string, onLeader: (sight: Sight) => vo
   });
 }
 
-/** @throws after 20 s */
+/** Polls until the condition holds. @throws after 20 s */
 async function until(isSo: () => boolean, otherwise: string): Promise<void> {
   const end = Date.now() + 20_000;
   while (!isSo()) {

@@ -22,12 +22,12 @@ export async function benchLinks(): Promise<Result[]> {
       await client.call('links.partition', { lab, partition });
       await client.call('links.heal', { lab });
     };
-    // Builds the image.
+    // The first, untimed partition builds the sidecar image.
     await split();
     const reference = await byHand(subject);
     const contest = { name: 'partition and heal', unit: 'ms', rounds, bar: 1.5 };
     const splitting = await compare({ ...contest, subject: () => timed(split), reference: () => timed(reference) });
-    return [splitting, ...(await delays(subject))];
+    return [splitting, ...(await measureLinkDelay(subject))];
   } finally {
     await subject.destroy(lab).catch(() => {});
     await subject.close();
@@ -71,7 +71,7 @@ async function byHand({ client, workbench }: Subject): Promise<() => Promise<voi
   };
 }
 
-async function delays({ client, workbench: { engine } }: Subject): Promise<Result[]> {
+async function measureLinkDelay({ client, workbench: { engine } }: Subject): Promise<Result[]> {
   await client.call('links.set', { lab, links: [{ from: 'node-1', to: 'node-2', delayMs, loss: 0 }] });
   const [from, to] = (await engine.list(lab)).nodes;
   const address = to?.attached.find(({ network }) => network === `${lab}-mgmt`)?.address ?? '';
