@@ -34,15 +34,18 @@ export async function benchList(): Promise<Result[]> {
       await against("the same, against the products' own commands", checksOf),
     ];
     const samples: number[] = [];
-    while (samples.length < rounds) samples.push(await untilNames());
+    while (samples.length < rounds) samples.push(await measureTimeToFirstName());
     return [...whole, limit({ name: 'their names on a terminal', unit: 'ms', judged: 'median', bar: 300, samples })];
   } finally {
     await Promise.all(deployed.map((lab) => quorate('destroy', lab)));
   }
 }
 
-/** `script` of util-linux gives the command a terminal. */
-async function untilNames(): Promise<number> {
+/**
+ * Returns the milliseconds until `quorate list` prints the first lab name. It runs under util-linux's `script`, which
+ * gives it a terminal.
+ */
+async function measureTimeToFirstName(): Promise<number> {
   await untilIdle();
   const begun = performance.now();
   const child = spawn('script', ['-qec', shellLine([process.execPath, cli, 'list']), '/dev/null'], {

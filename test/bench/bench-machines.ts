@@ -13,9 +13,9 @@ const rounds = roundsOr(3);
 const lab = 'bench-vm';
 const input = { recipe: 'ovn-raft', name: lab, on: 'vm' };
 /** Milliseconds over which the processor time of idle machines is measured. */
-const idleTime = 15_000;
+const idleSampleMs = 15_000;
 
-/** `ovn-raft` on three virtual machines: its deploy, its snapshots, and what it costs while nobody uses it. */
+/** Benchmarks `ovn-raft` on three virtual machines: deployment, snapshots and idle CPU use. */
 export async function benchMachines(): Promise<Result[]> {
   const subject = await openSubject();
   const destroyed = <T>(work: Promise<T>) => work.finally(() => subject.destroy(lab));
@@ -83,10 +83,10 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
     restores.push({ run, ms: performance.now() - begun });
   }
   const { nodes } = await subject.workbench.engine.list(lab);
-  const withOvn = await Promise.all(nodes.map(({ id }) => idleShare(id)));
+  const withOvn = await Promise.all(nodes.map(({ id }) => measureIdleCpuPercent(id)));
   const stop = ['sh', '-c', 'sv force-stop /etc/service/*'];
   await Promise.all(nodes.map(({ id }) => subject.workbench.engine.exec(id, stop, { timeout: 60_000 })));
-  const idle = await Promise.all(nodes.map(({ id }) => idleShare(id)));
+  const idle = await Promise.all(nodes.map(({ id }) => measureIdleCpuPercent(id)));
   const judged = 'median';
   return [
     limit({ name: 'freeze of a snapshot with memory', unit: 'ms', judged, bar: 1200, samples: frozen }),
@@ -103,12 +103,15 @@ async function benchRunning(subject: Subject): Promise<Result[]> {
   ];
 }
 
-/** Percent of a core that the QEMU of a node uses, after it had as long to calm down. */
-async function idleShare(id: string): Promise<number> {
+/**
+ * Returns the CPU use of a node's QEMU process in percent of one core, after a settling period as long as the
+ * measurement.
+ */
+async function measureIdleCpuPercent(id: string): Promise<number> {
   const used = async () => {
-    await setTimeout(idleTime);
+    await setTimeout(idleSampleMs);
     return (await usageOf((await machineProcess(id)) ?? 0))?.nanos ?? Number.NaN;
   };
   const before = await used();
-  return (((await used()) - before) / 1e6 / idleTime) * 100;
+  return (((await used()) - before) / 1e6 / idleSampleMs) * 100;
 }

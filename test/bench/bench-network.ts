@@ -11,7 +11,7 @@ import { openPage } from './open-page.ts';
 import { openSubject, type Subject } from './subject.ts';
 
 const lab = 'bench-network';
-/** Keeps 40 ports while the other lab grows, so that their starts can take turns. */
+/** A lab that stays at 40 ports while the other grows, so that page loads of the two can be measured alternately. */
 const smallLab = 'bench-network-small';
 const viewport = { width: 1440, height: 900 };
 /** Milliseconds for a command, and for a layout. */
@@ -19,18 +19,18 @@ const timeout = 120_000;
 /** The `dist/cli.js` of another version, with which the start of the Cluster view is compared. */
 const other = process.env['QUORATE_BENCH_OTHER'];
 
-/** What the page notes about each layout, in milliseconds since 1970. */
-interface Timed {
+/** The timestamps that the page records for each graph layout, in milliseconds since the epoch. */
+interface LayoutTimestamps {
   asked: number;
   answered: number;
-  /** After the next frame. */
+  /** The time of the first frame after the layout worker responded. */
   painted: number;
 }
-type Timing = typeof globalThis & { layouts: Timed[] };
+type Timing = typeof globalThis & { layouts: LayoutTimestamps[] };
 
-interface Scene {
+interface NetworkLabFixture {
   readonly browser: Browser;
-  /** Of the lab's page. */
+  /** The URL of the lab's page. */
   readonly url: string;
   /** Runs a script on a node, and returns its output. */
   readonly sh: (script: string, ...words: readonly string[]) => Promise<string>;
@@ -44,9 +44,9 @@ export async function benchNetwork(): Promise<Result[]> {
   const browser = await chromium.launch({ executablePath: chromiumPath });
   const door = await startDoor();
   try {
-    const deployed = async (name: string): Promise<Scene> => {
+    const deployed = async (name: string): Promise<NetworkLabFixture> => {
       await subject.deploy({ recipe: 'ovn-raft', name });
-      const [sh] = await shellsOf(subject, name);
+      const [sh] = await createNodeShells(subject, name);
       if (sh === undefined) throw new Error('The lab has no nodes.');
       const settle = () => sh('ovn-nbctl --wait=hv sync').then(untilIdle);
       await settle();
@@ -56,12 +56,12 @@ export async function benchNetwork(): Promise<Result[]> {
     await addProjects(small, 1);
     const scene = await deployed(lab);
     const start = other === undefined ? [] : [await startAgainst(scene, dirname(other))];
-    const least = await measured(scene, 1, async () => []);
-    const large = await measured(scene, 10, timesOf);
+    const least = await measureAtSize(scene, 1, async () => []);
+    const large = await measureAtSize(scene, 10, measureChangeAndGestures);
     // On two cores, OVN itself needs minutes and more than the nodes' memory to compile 4000 ports. A paused northd
     // would keep a core busy.
-    for (const shell of await shellsOf(subject, lab)) await shell('sv -w 20 stop ovn-northd');
-    const huge = await measured({ ...scene, settle: untilIdle }, 100, timesOf);
+    for (const shell of await createNodeShells(subject, lab)) await shell('sv -w 20 stop ovn-northd');
+    const huge = await measureAtSize({ ...scene, settle: untilIdle }, 100, measureChangeAndGestures);
     const perPort = ({ heapKiB, ports }: typeof least) => [(heapKiB - least.heapKiB) / (ports - least.ports)];
     const memory = { name: 'heap of the page for each port, 4000 ports against 400', unit: 'KiB', bar: 1.3 };
     const starts = await compare({
@@ -69,8 +69,8 @@ export async function benchNetwork(): Promise<Result[]> {
       unit: 'ms',
       rounds: roundsOr(7),
       bar: 1.3,
-      subject: () => untilIdle().then(() => startOf(browser, scene.url)),
-      reference: () => untilIdle().then(() => startOf(browser, small.url)),
+      subject: () => untilIdle().then(() => measurePageLoad(browser, scene.url)),
+      reference: () => untilIdle().then(() => measurePageLoad(browser, small.url)),
     });
     return [...start, ...large.results, ...huge.results, comparison(memory, perPort(huge), perPort(large)), starts];
   } finally {
@@ -80,7 +80,7 @@ export async function benchNetwork(): Promise<Result[]> {
   }
 }
 
-async function shellsOf({ workbench: { engine } }: Subject, name: string): Promise<Scene['sh'][]> {
+async function createNodeShells({ workbench: { engine } }: Subject, name: string): Promise<NetworkLabFixture['sh'][]> {
   return (await engine.list(name)).nodes.map(({ id }) => async (script, ...words) => {
     const { exitCode, stdout, stderr } = await engine.exec(id, ['sh', '-ec', script, 'sh', ...words], { timeout });
     if (exitCode !== 0) throw new Error(`\`${script.split('\n')[0]}\` ended with exit code ${exitCode}: ${stderr}`);
@@ -89,7 +89,7 @@ async function shellsOf({ workbench: { engine } }: Subject, name: string): Promi
 }
 
 /** Milliseconds from the navigation until the frame that shows the nodes, with an empty cache. */
-async function startOf(browser: Browser, url: string): Promise<number> {
+async function measurePageLoad(browser: Browser, url: string): Promise<number> {
   const page = await browser.newPage({ viewport });
   try {
     await openPage(page, url);
@@ -100,26 +100,26 @@ async function startOf(browser: Browser, url: string): Promise<number> {
   }
 }
 
-async function startAgainst({ browser, url }: Scene, dist: string): Promise<Result> {
+async function startAgainst({ browser, url }: NetworkLabFixture, dist: string): Promise<Result> {
   const door = await startDoor({}, dist);
   return compare({
     name: 'start of the Cluster view, against the other version',
     unit: 'ms',
     rounds: roundsOr(15),
     bar: 1.1,
-    subject: () => startOf(browser, url),
-    reference: () => startOf(browser, `${door.url}&/lab/${lab}`),
+    subject: () => measurePageLoad(browser, url),
+    reference: () => measurePageLoad(browser, `${door.url}&/lab/${lab}`),
   }).finally(() => door.child.kill());
 }
 
-/** Each project has a router and 40 ports. */
-async function addProjects({ sh, settle }: Scene, routers: number): Promise<void> {
+/** Fills the Northbound database with projects, each with a router and 40 ports, and waits for OVN to settle. */
+async function addProjects({ sh, settle }: NetworkLabFixture, routers: number): Promise<void> {
   const script = await readFile(join(import.meta.dirname, '..', 'test', 'fixtures', 'networks', 'projects.sh'), 'utf8');
   await sh(script, String(routers));
   await settle();
 }
 
-async function measured(scene: Scene, routers: number, measure: typeof timesOf) {
+async function measureAtSize(scene: NetworkLabFixture, routers: number, measure: typeof measureChangeAndGestures) {
   const { browser, url } = scene;
   await addProjects(scene, routers);
   const ports = 40 * routers;
@@ -140,8 +140,8 @@ async function measured(scene: Scene, routers: number, measure: typeof timesOf) 
   }
 }
 
-async function timesOf(scene: Scene, page: Page, size: string): Promise<Result[]> {
-  const change = await changeOf(scene, page, size);
+async function measureChangeAndGestures(scene: NetworkLabFixture, page: Page, size: string): Promise<Result[]> {
+  const change = await measureChangeLatency(scene, page, size);
   process.stderr.write(`  ${line(change)}\n`);
   return [change, ...(await gesturesOf(scene.browser, page, size))];
 }
@@ -181,7 +181,7 @@ const addSwitch = timedChange(
 );
 const removeSwitch = timedChange('ls-del new -- lrp-del r0-new');
 
-async function changeOf(scene: Scene, page: Page, size: string): Promise<Result> {
+async function measureChangeLatency(scene: NetworkLabFixture, page: Page, size: string): Promise<Result> {
   const layoutOf = async (script: string) => {
     const before = await page.evaluate(() => (globalThis as Timing).layouts.length);
     const sent = Date.parse((await scene.sh(script)).trim());
@@ -190,12 +190,12 @@ async function changeOf(scene: Scene, page: Page, size: string): Promise<Result>
       polling: 100,
     });
     await scene.settle();
-    return { sent, ...((await timed.jsonValue()) as Timed) };
+    return { sent, ...((await timed.jsonValue()) as LayoutTimestamps) };
   };
-  const all: (Timed & { sent: number })[] = [];
+  const all: (LayoutTimestamps & { sent: number })[] = [];
   while (all.length < roundsOr(6)) all.push(await layoutOf(all.length % 2 === 0 ? addSwitch : removeSwitch));
   if (all.length % 2 === 1) await layoutOf(removeSwitch);
-  const spans = (from: keyof (typeof all)[0], to: keyof Timed) => all.map((one) => one[to] - one[from]);
+  const spans = (from: keyof (typeof all)[0], to: keyof LayoutTimestamps) => all.map((one) => one[to] - one[from]);
   const median = (...ends: Parameters<typeof spans>) => format(spread(spans(...ends)).median);
   const name = `a change in the Northbound is drawn, ${size}`;
   return {
@@ -204,9 +204,12 @@ async function changeOf(scene: Scene, page: Page, size: string): Promise<Result>
   };
 }
 
-/** Runs in the page. The page draws in the task in which the worker's response arrives. */
+/**
+ * Runs in the page and wraps `Worker` to record each layout's timestamps. The page draws in the task in which the
+ * worker's response arrives.
+ */
 function timeLayouts(): void {
-  const layouts: Timed[] = ((globalThis as Timing).layouts = []);
+  const layouts: LayoutTimestamps[] = ((globalThis as Timing).layouts = []);
   globalThis.Worker = class extends Worker {
     override postMessage(message: { cmd: string }): void {
       const asked = Date.now();

@@ -16,9 +16,9 @@ const read = (path: string) => readFileSync(join(packageRoot, path), 'utf8');
 const recorded = (name: string) => read(`test/fixtures/${name}`);
 
 /** A parser, and a text that can be made longer by repeating a part of it. */
-interface Parsed {
+interface ParserCase {
   readonly name: string;
-  /** @param times how often the part is there; 1 is the usual size */
+  /** Builds the input. @param times how often the repeatable part occurs; 1 gives the usual size */
   readonly text: (times: number) => string;
   readonly read: (text: string) => unknown;
 }
@@ -31,7 +31,7 @@ const profile = /- name: default\n {2}devices:[^]*?(?=cluster:)/.exec(preseed)?.
 /** Repeats the lines that match. */
 const repeat = (text: string, part: RegExp, times: number) => text.replace(part, (found) => found.repeat(times));
 
-const parsed: readonly Parsed[] = [
+const parserCases: readonly ParserCase[] = [
   {
     name: 'lab file',
     text: (times) => `recipe: lxd\nthen:\n${'  - do: max-voters\n    with: { value: 5 }\n'.repeat(5 * times)}`,
@@ -70,15 +70,16 @@ const parsed: readonly Parsed[] = [
   },
 ];
 
-/** Milliseconds for each call that are worth measuring. */
+/** The number of parser calls per sample, so that a sample is long enough to measure. */
 const repeats = 20;
 
 /**
- * One text of ten times the usual size, compared with ten of the usual size. About 1 if the time grows in proportion.
+ * Measures each parser on one input of ten times the usual size, compared with ten inputs of the usual size. The ratio
+ * is about 1 if the parser scales linearly.
  */
 export async function benchParsers(): Promise<Result[]> {
   const results: Result[] = [];
-  for (const { name, text, read } of parsed) {
+  for (const { name, text, read } of parserCases) {
     const time = (content: string, times: number) => {
       const start = performance.now();
       for (let count = 0; count < times; count += 1) read(content);

@@ -12,8 +12,8 @@ until ovsdb-client wait unix:/var/run/ovn/ovnnb_db.sock OVN_Northbound connected
   [ "$(ovn-appctl -t ovn-controller connection-status)" = connected ]; do sleep 0.05; done`;
 
 /**
- * Milliseconds for which a headline must stay the same, and after a kill until a write counts. See
- * `electron/features/trials/proof/`.
+ * The waits of a proof, in milliseconds: `steady` is how long a headline must stay unchanged, and `hold` is the time
+ * after a kill before a write counts. See `electron/features/trials/proof/`.
  */
 interface Waits {
   readonly steady: number;
@@ -35,7 +35,7 @@ export async function benchProve(): Promise<Result[]> {
   ];
 }
 
-/** As in a proof, the leader of a new lab is the last one. */
+/** Kills and restarts each node with Docker's own commands. As in a proof, the new lab's leader goes last. */
 async function byHand({ steady, hold }: Waits): Promise<void> {
   const on = (k: number, script: string) =>
     run('docker', ['exec', `${lab}-node-${k}`, 'timeout', '60', 'sh', '-c', script]);

@@ -4,8 +4,8 @@ import { ended, openSubject, stepTimes, type Subject, type Timed } from './subje
 const rounds = roundsOr(8);
 const lab = 'bench-snapshots';
 const nodes = ['node-1', 'node-2', 'node-3'];
-/** Milliseconds until both databases take writes. */
-const writableWithin = 60_000;
+/** The timeout for both databases to accept writes. */
+const writableTimeoutMs = 60_000;
 
 /**
  * How long taking a snapshot pauses a lab of `ovn-raft`, according to the engine's events. Time from the start of a
@@ -52,7 +52,10 @@ export async function benchSnapshots(parts: ReadonlySet<string>): Promise<Result
   return results;
 }
 
-/** Milliseconds from the first pause of a node to the last resume. */
+/**
+ * Runs `act` and returns the milliseconds from the first pause of a node to the last resume, according to the engine's
+ * events.
+ */
 export async function frozenFor({ workbench }: Subject, lab: string, act: () => Promise<unknown>): Promise<number> {
   const abort = new AbortController();
   const times: number[] = [];
@@ -81,7 +84,7 @@ async function untilWritable({ workbench: { engine } }: Subject, act: () => Prom
   const id = (await engine.list(lab)).nodes[0]?.id ?? '';
   const writes =
     'until ovn-nbctl --timeout=5 --wait=hv --may-exist ls-add bench -- set NB_Global . external_ids:bench=$$ && ovn-sbctl --timeout=5 set SB_Global . external_ids:bench=1; do sleep 0.02; done';
-  const { exitCode, stderr } = await engine.exec(id, ['sh', '-c', writes], { timeout: writableWithin });
-  if (exitCode !== 0) throw new Error(`No writes within ${writableWithin} ms: ${stderr}`);
+  const { exitCode, stderr } = await engine.exec(id, ['sh', '-c', writes], { timeout: writableTimeoutMs });
+  if (exitCode !== 0) throw new Error(`No writes within ${writableTimeoutMs} ms: ${stderr}`);
   return performance.now() - begun;
 }

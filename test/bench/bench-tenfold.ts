@@ -10,7 +10,10 @@ const lab = 'bench-tenfold';
 
 type Samples = Readonly<Record<'ms' | 'MiB', number[]>>;
 
-/** Time and memory of a command with ten times the labs, nodes or results. Neither may grow faster than that. */
+/**
+ * Measures a command's time and memory with ten times as many labs, nodes or results. Neither may grow more than
+ * tenfold.
+ */
 export async function benchTenfold(): Promise<Result[]> {
   return [
     ...(await tenfold('list of 30 labs', 3, listLabs)),

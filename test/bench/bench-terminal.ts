@@ -62,9 +62,9 @@ export async function benchTerminal(parts: ReadonlySet<string>): Promise<Result[
           samples: [(await door.peak()) / 1000],
         }),
       );
-      results.push(await interrupts(door, ours), await stalled(door, ours));
+      results.push(await measureInterruptLatency(door, ours), await measureStalledBuffers(door, ours));
       for (const shell of [ours, theirs]) await ask(shell, 'stty echo\r', 'bench-ready> ');
-      results.push(await echoes(ours, theirs));
+      results.push(await measureEchoLatency(ours, theirs));
     }
     for (const shell of [ours, theirs]) await shell.close();
     return results;
@@ -81,7 +81,7 @@ const mark = `printf 'bench-%s' end\r`;
  * Time from Ctrl-C during endless output until the prompt is on the screen. The client renders before it acknowledges
  * (xterm without a page).
  */
-async function interrupts(door: WatchedDoor, shell: Shell): Promise<Result> {
+async function measureInterruptLatency(door: WatchedDoor, shell: Shell): Promise<Result> {
   const screen = new Screen({ cols: 200, rows: 50 });
   const samples: number[] = [];
   const underWay: number[] = [];
@@ -127,7 +127,7 @@ async function interrupts(door: WatchedDoor, shell: Shell): Promise<Result> {
  * Bytes that wait in the server's WebSocket and in the kernel while the page reads nothing during two seconds of
  * endless output.
  */
-async function stalled(door: WatchedDoor, shell: Shell): Promise<Result> {
+async function measureStalledBuffers(door: WatchedDoor, shell: Shell): Promise<Result> {
   const samples: number[] = [];
   for (let round = 0; round < roundsOr(8); round++) {
     const flowing = new Promise<void>((resolve) =>
@@ -162,10 +162,10 @@ async function queued(port: number): Promise<number> {
 }
 
 /**
- * The echo of keys by the shell's line editor: how much longer the 95th percentile is than with the engine's own
+ * Measures key echo latency: how much its 95th percentile in Quorate's terminal exceeds that of the engine's own
  * stream.
  */
-async function echoes(ours: Shell, theirs: Shell): Promise<Result> {
+async function measureEchoLatency(ours: Shell, theirs: Shell): Promise<Result> {
   const samples = { ours: [] as number[], theirs: [] as number[] };
   for (let key = 0; key < 100; key++) {
     const turns = [

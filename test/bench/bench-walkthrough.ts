@@ -8,11 +8,11 @@ import { limit, roundsOr, spread, type Result } from './measure.ts';
 import { usageOver } from './node-usage.ts';
 import { openSubject, type Subject } from './subject.ts';
 
-/** Milliseconds after a change until the lab is idle, and of each measurement. */
-const rest = 5000;
-const watched = 10_000;
+/** The time that the lab gets to become idle after a change. */
+const settleMs = 5000;
+const sampleDurationMs = 10_000;
 
-/** Three nodes, and a step with one check of each kind. */
+/** A walkthrough for a lab of three nodes, whose second step has one check of each kind. */
 const text = `---
 title: Benchmark
 minutes: 1
@@ -45,7 +45,7 @@ ovn-nbctl ls-add second
  */
 export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Result[]> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-bench-'));
-  // The progress belongs to the benchmark, not to the user.
+  // Use a temporary state folder, so that the user's walkthrough progress is not changed.
   const before = process.env['XDG_STATE_HOME'];
   process.env['XDG_STATE_HOME'] = folder;
   const subject = await openSubject();
@@ -54,7 +54,7 @@ export async function benchWalkthrough(parts: ReadonlySet<string>): Promise<Resu
     const name = join(folder, 'benchmark.md');
     await writeFile(name, text);
     ({ lab } = await subject.client.call('walkthrough.start', { name, confirmed: true }));
-    await seen(subject, lab, ({ work, steps }) => work === null && steps[0]?.saved === true);
+    await waitForView(subject, lab, ({ work, steps }) => work === null && steps[0]?.saved === true);
     await subject.client.call('walkthrough.jump', { lab, step: 1 });
     return [
       ...(parts.has('jump') ? [await jumps(subject, lab)] : []),
@@ -74,7 +74,7 @@ async function jumps(subject: Subject, lab: string): Promise<Result> {
   while (samples.length < roundsOr(5)) {
     const begun = performance.now();
     await subject.client.call('walkthrough.jump', { lab, step: 1 });
-    await seen(subject, lab, ({ checks }) =>
+    await waitForView(subject, lab, ({ checks }) =>
       ['continue.check-1', 'continue.check-2'].every((id) => checks[id]?.state === 'open'),
     );
     samples.push(performance.now() - begun);
@@ -82,7 +82,9 @@ async function jumps(subject: Subject, lab: string): Promise<Result> {
   return limit({ name: 'jump to a saved step', unit: 'ms', judged: 'median', bar: 5000, samples });
 }
 
-/** The app observes the lab in both cases. */
+/**
+ * Measures the extra CPU used while the walkthrough pane is open. The lab is observed both with and without the pane.
+ */
 async function pane(subject: Subject, lab: string): Promise<Result> {
   const { client } = subject;
   const stop = client.subscribe('lab', { lab }, () => undefined);
@@ -107,13 +109,13 @@ async function usageOf({ workbench }: Subject, lab: string): Promise<number> {
   const docker = new Docker();
   const { nodes } = await workbench.engine.list(lab);
   const ids = nodes.map(({ id }) => id);
-  await delay(rest);
-  const { allNodes, thisProcess } = await usageOver(docker, ids, watched);
+  await delay(settleMs);
+  const { allNodes, thisProcess } = await usageOver(docker, ids, sampleDurationMs);
   return allNodes + thisProcess;
 }
 
-/** Waits for a view of the walkthrough, as its pane gets it. */
-function seen({ client }: Subject, lab: string, wanted: (view: WalkthroughView) => boolean): Promise<void> {
+/** Waits until the walkthrough's view, as its pane receives it, satisfies the predicate. */
+function waitForView({ client }: Subject, lab: string, wanted: (view: WalkthroughView) => boolean): Promise<void> {
   return new Promise((resolve, reject) => {
     let last: WalkthroughView | null = null;
     const finish = (act: () => void) => {

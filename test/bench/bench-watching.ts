@@ -20,7 +20,10 @@ const usualTimes = { start: 20_000, sample: 60_000 };
 
 const labOf = (kind: string) => `bench-watch-${kind}`;
 
-/** What a watched, idle lab costs beyond its cost with the version in `QUORATE_BENCH_OTHER`. Nothing without that. */
+/**
+ * Measures how much more CPU observing an idle lab costs than with the version in `QUORATE_BENCH_OTHER`. Returns no
+ * results if that variable is unset.
+ */
 export async function benchWatching(): Promise<Result[]> {
   const other = process.env['QUORATE_BENCH_OTHER'];
   if (other === undefined) return [];
@@ -47,7 +50,10 @@ export async function benchWatching(): Promise<Result[]> {
   }
 }
 
-/** In percent of a core: all nodes, and a `quorate events` that watches them. */
+/**
+ * Returns the combined CPU use of a lab's nodes and of a `quorate events` process that observes them, in percent of one
+ * core.
+ */
 export async function costOf(
   { workbench }: Subject,
   cli: string,

@@ -18,7 +18,7 @@ if (unknown.length > 0) {
   process.exitCode = 2;
 } else if (!words.includes('--check')) await bench(new Set(named.length > 0 ? named : known));
 
-/** If a part fails, this is reported and the other parts still run. */
+/** Runs the chosen parts and prints their results. A failing part is reported, and the others still run. */
 async function bench(chosen: ReadonlySet<string>): Promise<void> {
   const results: Result[] = [];
   say(`Start, ${load()}`);

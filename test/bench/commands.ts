@@ -6,7 +6,7 @@ import { plainEnvironment } from './plain-environment.ts';
 
 export const cli = join(import.meta.dirname, 'cli.js');
 
-/** @throws if the program fails */
+/** Runs a program and resolves with its output. @throws if the program fails */
 export const run = (program: string, words: readonly string[], variables: NodeJS.ProcessEnv = {}) =>
   promisify(execFile)(program, words, {
     env: { ...plainEnvironment, ...variables },
@@ -24,7 +24,7 @@ export async function peakOf(words: readonly string[], variables?: NodeJS.Proces
   return Number(/^peak (\d+)$/m.exec(stderr)?.[1]) / 1024;
 }
 
-/** Milliseconds of some work that begins on an idle machine. */
+/** Waits until the machine is idle, then returns how many milliseconds `work` takes. */
 export async function timed(work: () => Promise<unknown>): Promise<number> {
   await untilIdle();
   const begun = performance.now();
@@ -32,7 +32,7 @@ export async function timed(work: () => Promise<unknown>): Promise<number> {
   return performance.now() - begun;
 }
 
-/** @param words of the deploy */
+/** Deploys a lab, calls `use`, and destroys the lab. @param words the arguments of `quorate deploy` */
 export async function withLab<T>(lab: string, words: readonly string[], use: () => Promise<T>): Promise<T> {
   await quorate('deploy', ...words, '--name', lab);
   return use().finally(() => quorate('destroy', lab));

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 
-/** NaN for no spans. */
+/** Returns the arithmetic mean, or NaN for an empty list. */
 export const mean = (spans: readonly number[]) => spans.reduce((sum, span) => sum + span, 0) / spans.length;
 
 /**

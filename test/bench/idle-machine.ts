@@ -2,20 +2,23 @@ import { cpus } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 
 /** Milliseconds between two samples, and for the whole wait. */
-const [sample, limit] = [500, 120_000];
-/** In cores. A watched lab that does nothing uses less. */
-const mostBusy = 0.5;
+const [sampleIntervalMs, timeoutMs] = [500, 120_000];
+/** The CPU use, in cores, below which the machine counts as idle. An observed lab without load uses less. */
+const maxBusyCores = 0.5;
 
 const busyMillis = () => cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
 
-/** Returns when the work that an earlier change has caused is over, so that it is not measured too. */
+/**
+ * Waits until the machine's CPUs are idle, so that work left from an earlier change is not measured.
+ * @throws if they stay busy until the timeout
+ */
 export async function untilIdle(): Promise<void> {
   let busy = 0;
-  for (let waited = 0; waited < limit; waited += sample) {
+  for (let waited = 0; waited < timeoutMs; waited += sampleIntervalMs) {
     const before = busyMillis();
-    await setTimeout(sample);
-    busy = (busyMillis() - before) / sample;
-    if (busy < mostBusy) return;
+    await setTimeout(sampleIntervalMs);
+    busy = (busyMillis() - before) / sampleIntervalMs;
+    if (busy < maxBusyCores) return;
   }
-  throw new Error(`The machine was not idle within ${limit / 1000} s: ${busy.toFixed(1)} cores are in use.`);
+  throw new Error(`The machine was not idle within ${timeoutMs / 1000} s: ${busy.toFixed(1)} cores are in use.`);
 }

@@ -13,7 +13,7 @@ export interface Comparison {
   /** Whether the bar is the highest (`most`) or the lowest (`least`) allowed ratio. */
   readonly sense: 'most' | 'least';
   readonly reached: boolean;
-  /** What takes the time, one line each. */
+  /** A breakdown of where the time goes, one line per item. */
   readonly where?: readonly string[];
 }
 
@@ -33,6 +33,7 @@ export interface Limit {
 
 export type Result = Comparison | Limit;
 
+/** The median, the lower and upper quartiles, and the number of samples. */
 export interface Spread {
   readonly median: number;
   readonly lower: number;
@@ -67,6 +68,10 @@ export function percentile(samples: readonly number[], part: number): number {
   return sorted[Math.min(sorted.length - 1, Math.ceil(part * sorted.length) - 1)] ?? Number.NaN;
 }
 
+/**
+ * A benchmark that compares Quorate (`subject`) with a baseline (`reference`). `bar` is the limit for the ratio of
+ * their medians.
+ */
 export interface Contest {
   readonly name: string;
   readonly unit: string;
@@ -127,7 +132,7 @@ export function roundsOr(usual: number): number {
   return Number(process.env['QUORATE_BENCH_ROUNDS'] ?? usual);
 }
 
-/** Three significant figures. */
+/** Formats a number with three significant figures. */
 export function format(value: number | undefined): string {
   return value === undefined || Number.isNaN(value) ? '–' : Number(value.toPrecision(3)).toString();
 }

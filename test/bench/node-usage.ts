@@ -31,14 +31,14 @@ export interface UsageOver {
   readonly memory: readonly number[];
 }
 
-/** Measures these containers for so many milliseconds. */
+/** Measures the CPU and memory use of these containers over `ms` milliseconds. */
 export async function usageOver(docker: Docker, ids: readonly string[], ms: number): Promise<UsageOver> {
   const read = () => Promise.all(ids.map((id) => nodeUsage(docker, id)));
-  const [own, begun] = [process.cpuUsage(), performance.now()];
+  const [initialCpuUsage, begun] = [process.cpuUsage(), performance.now()];
   const before = await read();
   await delay(ms);
   const after = await read();
-  const { user, system } = process.cpuUsage(own);
+  const { user, system } = process.cpuUsage(initialCpuUsage);
   const eachNode = after.map((one, index) => {
     const { at, nanos } = before[index] ?? one;
     return (one.nanos - nanos) / 1e4 / (one.at - at);

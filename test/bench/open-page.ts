@@ -4,9 +4,9 @@ import type { Page } from '@playwright/test';
 const attempts = 20;
 
 /**
- * Begins to load a page. Chromium cancels the request if a network of this machine appears or goes meanwhile, which
- * goes on for some seconds after a deploy. Until the document has come, none of Quorate's code can help, so this asks
- * again, as the browser's error page does.
+ * Starts loading a page, with retries. Chromium cancels the request if a network interface of this machine appears or
+ * disappears, which keeps happening for some seconds after a deploy. Quorate's own code cannot retry before the
+ * document has loaded.
  * @throws the error of the last attempt
  */
 export async function openPage(page: Page, url: string): Promise<void> {

@@ -3,14 +3,18 @@ import { memoryLimits } from '../../shared/model/request.ts';
 
 export const members = [1, 2, 3] as const;
 
+/**
+ * A node of a reference lab, which a benchmark deploys with direct engine calls as its baseline. `k` is the node's
+ * number, from 1.
+ */
 export interface ReferenceNode {
   readonly image: string;
   /** Name of the lab. */
   readonly name: string;
-  /** First three bytes of its network. */
+  /** The first three octets of the lab's management subnet. */
   readonly mgmt: string;
   readonly k: number;
-  /** Its first process. */
+  /** The shell script that the container runs as its entry point. */
   readonly script: string;
   /** Host names of all nodes, if they are not `node-K`. */
   readonly names?: readonly string[];
@@ -49,7 +53,7 @@ export function createContainer(
   });
 }
 
-/** Forced removal with engine calls. */
+/** Removes a reference lab's containers by force, and then its network. */
 export async function removeLab(docker: Docker, name: string): Promise<void> {
   const all = await docker.listContainers({ all: true, filters: { name: [`^/${name}-node-`] } });
   await Promise.all(all.map(({ Id: id }) => docker.getContainer(id).remove({ force: true, v: true })));
