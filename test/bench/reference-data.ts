@@ -8,7 +8,7 @@ export interface DataSubject {
   readonly count: number;
   /** Writes `/root/dump` on node-1, with `$1` rows or keys. */
   readonly dump: string;
-  /** Prints how many a node has. */
+  /** A script that prints the number of rows or keys on a node. */
   readonly counted: string;
   /** Whether the reference needs `/root/dump` on all nodes, or only on node-1. */
   readonly copiesToAll: boolean;

@@ -5,9 +5,12 @@ import { finished } from 'node:stream/promises';
 import type { FileStep, RecipeFile } from '../../electron/core/recipe-folders/format/recipe-file.ts';
 import { createContainer, members } from './reference-container.ts';
 
+/**
+ * A reference lab: plain containers in which a recipe folder's commands run without Quorate, as a benchmark baseline.
+ */
 export interface RawLab {
   readonly name: string;
-  /** First three bytes of its network. */
+  /** The first three octets of the lab's management subnet. */
   readonly mgmt: string;
   readonly image: string;
   readonly capabilities: readonly string[];
@@ -61,7 +64,10 @@ class RawNodes {
     await this.#exec(k, script, Object.fromEntries(parts.map(([, input = ''], index) => [`part${index}`, input])));
   }
 
-  /** The first node is the peer and the leader, and runs such a step once. @param all the members */
+  /**
+   * Runs recipe steps on `nodes`. A step meant for a peer or the leader runs once, on the first node.
+   * @param all the numbers of all current members
+   */
   async run(steps: readonly FileStep[], nodes: readonly number[], all: readonly number[]): Promise<void> {
     for (const { on, run, user, retry, timeout, save } of steps) {
       if (on === 'all' || on === 'others') throw new Error(`The reference has no steps on ${on}.`);
@@ -94,7 +100,7 @@ class RawNodes {
     };
   }
 
-  /** @returns its stdout */
+  /** Runs a Bash script on node `k` with `values` as environment variables, and returns its standard output. */
   async #exec(k: number, script: string, values: Values): Promise<string> {
     const exec = await this.docker.getContainer(`${this.lab.name}-node-${k}`).exec({
       Cmd: ['timeout', '180', 'bash', '-ec', script],

@@ -12,7 +12,10 @@ ovn-appctl -t ovn-controller connection-status
 ovn-nbctl show
 ovn-sbctl show`;
 
-/** By recipe: what an operator would type on each node, to learn a part of what a headline rests on. */
+/**
+ * The status commands, by recipe, that an operator would type on each node. They gather part of the data behind a
+ * headline.
+ */
 export const ownChecks = {
   'ovn-raft': ovn('/var/run/ovn'),
   microovn: `microovn cluster list${ovn('/var/snap/microovn/common/run/ovn')}`,
@@ -43,8 +46,9 @@ ovs-ofctl --no-names dump-ports br-int
 if [ $node = node-1 ]; then ovn-nbctl show; ovn-sbctl show; fi`;
 
 /**
- * Quorate's start, and then one engine exec in each of the three nodes of these labs at once.
- * @param labs each with its command
+ * The baseline for `list` and `inspect`: starts Quorate once, then runs a command in all three nodes of each lab in
+ * parallel.
+ * @param labs each lab's name with its command
  */
 export async function lookByHand(labs: readonly (readonly [lab: string, command: readonly string[]])[]): Promise<void> {
   await quorate('--version');

@@ -38,7 +38,7 @@ export async function deployLxdReference(
   });
   const containers = await Promise.all(numbers(count).map((k) => createNode(docker, image, lab, k)));
   const starts = containers.map((container) => container.start());
-  // Errors of these are handled below.
+  // Avoid unhandled rejections. Each start is awaited below, where its error surfaces.
   for (const start of starts) start.catch(() => undefined);
   await starts[0];
   const [first, ...others] = containers;
@@ -65,7 +65,7 @@ export async function deployLxdReference(
   return performance.now() - begun;
 }
 
-/** Forced removal with parallel engine calls: containers, then the network. */
+/** Removes the reference lab by force: its containers in parallel, then its network. */
 export async function removeLxdReference(docker: Docker, { name, mgmt }: ReferenceLab, count: number): Promise<void> {
   await Promise.all(
     numbers(count).map((k) =>

@@ -7,7 +7,7 @@ const data = '/var/lib/postgresql/17/main';
 const settings = '/etc/postgresql/17/main';
 const password = 'bench';
 
-/** What each node does before it has data. */
+/** The shell commands that each node runs before its data directory is initialised. */
 const prepare = [
   'install -d -m 2775 -g postgres /run/postgresql',
   'as() { runuser -u postgres -- "$@"; }',
@@ -50,11 +50,11 @@ export async function deployPostgres(docker: Docker, image: string, name: string
   const [first, ...others] = containers;
   await first?.start();
   await Promise.all(others.map((container) => container.start()));
-  await replicated(url);
+  await waitForReplication(url);
   return performance.now() - begun;
 }
 
-async function replicated(url: string): Promise<void> {
+async function waitForReplication(url: string): Promise<void> {
   const deadline = performance.now() + 60_000;
   let last = '';
   while (performance.now() < deadline) {

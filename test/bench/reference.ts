@@ -12,7 +12,10 @@ export interface ReferenceLab {
   readonly name: string;
   readonly mgmt: string;
   readonly underlay: string;
-  /** With these, in PEM, the nodes also do what every MicroOVN has to: see reference-node.sh. */
+  /**
+   * TLS credentials in PEM format. If set, the nodes also do the work that every MicroOVN node must do: see
+   * reference-node.sh.
+   */
   readonly keys?: { readonly key: string; readonly cert: string; readonly ca: string };
 }
 
@@ -35,7 +38,7 @@ export async function deployReference(docker: Docker, image: string, lab: Refere
   ]);
   const containers = await Promise.all(members.map((k) => createNode(docker, image, lab, k)));
   await Promise.all(containers.map((container) => container.start()));
-  await Promise.all([healthy(lab), pinged(docker, `${lab.name}-node-1`)]);
+  await Promise.all([waitUntilHealthy(lab), waitForPings(docker, `${lab.name}-node-1`)]);
   return performance.now() - begun;
 }
 
@@ -91,8 +94,8 @@ async function createNode(docker: Docker, image: string, lab: ReferenceLab, k: n
   return container;
 }
 
-/** Resolves when the script of this node says that its pings were answered. */
-async function pinged(docker: Docker, container: string): Promise<void> {
+/** Resolves when the node's script logs that its pings succeeded. */
+async function waitForPings(docker: Docker, container: string): Promise<void> {
   const options = { follow: true, stdout: true, stderr: true, abortSignal: AbortSignal.timeout(90_000) } as const;
   let output = '';
   try {
@@ -108,7 +111,7 @@ async function pinged(docker: Docker, container: string): Promise<void> {
  * Resolves when all database servers are connected, each database has a leader, and the Southbound has a chassis per
  * node.
  */
-async function healthy({ mgmt, keys }: ReferenceLab): Promise<void> {
+async function waitUntilHealthy({ mgmt, keys }: ReferenceLab): Promise<void> {
   const addresses = members.map((k) => `${mgmt}.${10 + k}`);
   const done = new AbortController();
   const secureContext = keys && createSecureContext(keys);

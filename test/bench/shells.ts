@@ -14,15 +14,15 @@ const size = { cols: 200, rows: 50 };
 /** Quorate's terminal over its WebSocket. Processed output is acknowledged, as by a page. */
 export async function productShell(client: RpcClient, lab: string, node: string, key: string): Promise<Shell> {
   const { terminalId } = await client.call('terminal.open', { lab, node, key, ...size });
-  let deal: (bytes: Uint8Array, done: () => void) => void = (_bytes, done) => done();
+  let handleOutput: (bytes: Uint8Array, done: () => void) => void = (_bytes, done) => done();
   const stream = client.stream(
     terminalId,
-    (bytes) => deal(bytes, () => stream.ack(bytes.length)),
+    (bytes) => handleOutput(bytes, () => stream.ack(bytes.length)),
     () => undefined,
   );
   return {
     type: (text) => stream.write(Buffer.from(text)),
-    listen: (onData) => (deal = onData),
+    listen: (onData) => (handleOutput = onData),
     close: async () => {
       stream.detach();
       await client.call('terminal.close', { terminalId });
@@ -30,7 +30,7 @@ export async function productShell(client: RpcClient, lab: string, node: string,
   };
 }
 
-/** The same shell with the engine's own tty stream. */
+/** Opens a login shell directly on the engine's tty stream, as the baseline for Quorate's terminal. */
 export async function engineShell(docker: Docker, container: string): Promise<Shell> {
   const exec = await docker.getContainer(container).exec({
     Cmd: ['bash', '-l'],
@@ -42,11 +42,11 @@ export async function engineShell(docker: Docker, container: string): Promise<Sh
   });
   const stream = await exec.start({ hijack: true, stdin: true, Tty: true });
   await exec.resize({ w: size.cols, h: size.rows });
-  let deal: (bytes: Uint8Array, done: () => void) => void = (_bytes, done) => done();
-  stream.on('data', (bytes: Buffer) => deal(bytes, () => undefined));
+  let handleOutput: (bytes: Uint8Array, done: () => void) => void = (_bytes, done) => done();
+  stream.on('data', (bytes: Buffer) => handleOutput(bytes, () => undefined));
   return {
     type: (text) => void stream.write(text),
-    listen: (onData) => (deal = onData),
+    listen: (onData) => (handleOutput = onData),
     close: async () => {
       stream.write('\x03exit\r');
       stream.destroy();
@@ -63,7 +63,7 @@ export function ask(
   shell: Shell,
   text: string,
   words: string,
-  deal: (bytes: Uint8Array, done: () => void) => void = (_bytes, done) => done(),
+  handleOutput: (bytes: Uint8Array, done: () => void) => void = (_bytes, done) => done(),
 ): Promise<{ readonly ms: number; readonly bytes: number }> {
   return new Promise((resolve, reject) => {
     let tail = Buffer.alloc(0);
@@ -78,7 +78,7 @@ export function ask(
       const seam = Buffer.concat([tail, piece.subarray(0, words.length)]);
       const isThere = seam.includes(words) || Buffer.from(piece.buffer, piece.byteOffset, piece.length).includes(words);
       tail = Buffer.from(piece.length >= words.length ? piece.subarray(-words.length) : Buffer.concat([tail, piece]));
-      deal(piece, () => {
+      handleOutput(piece, () => {
         done();
         if (!isThere) return;
         clearTimeout(timer);

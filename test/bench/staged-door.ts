@@ -26,11 +26,14 @@ const health: EngineHealth = {
   fix: '',
 };
 
-/** @param folder absolute path of the built page */
+/**
+ * Starts Quorate's web server with fake handlers that serve this lab view and these events.
+ * @param folder the absolute path of the built page
+ */
 export async function openStagedDoor(folder: string, view: LabView, events: readonly LabEvent[]): Promise<StagedDoor> {
-  let now = view;
+  let currentView = view;
   const watchers = new Set<(view: LabView) => void>();
-  const still =
+  const constantTopic =
     <V>(value: V) =>
     (_input: unknown, push: (value: V) => void) => {
       push(value);
@@ -44,13 +47,13 @@ export async function openStagedDoor(folder: string, view: LabView, events: read
       'lab.script': async () => ({ script: '#!/bin/sh\n' }),
     },
     topics: {
-      engine: still(health),
-      labs: still([]),
-      runs: still([]),
-      events: still(events),
+      engine: constantTopic(health),
+      labs: constantTopic([]),
+      runs: constantTopic([]),
+      events: constantTopic(events),
       lab: (_input, push) => {
         watchers.add(push);
-        push(now);
+        push(currentView);
         return () => watchers.delete(push);
       },
     },
@@ -59,7 +62,7 @@ export async function openStagedDoor(folder: string, view: LabView, events: read
   return {
     url: `${door.url}&/lab/${encodeURIComponent(view.name)}`,
     push: (next) => {
-      now = next;
+      currentView = next;
       for (const push of watchers) push(next);
     },
     close: () => door.close(),

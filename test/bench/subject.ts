@@ -7,7 +7,7 @@ import { serveClient } from '../../electron/lib/rpc/rpc-server.ts';
 import { spread } from './measure.ts';
 import { createWorkbench, type Workbench } from '../../electron/backend/workbench.ts';
 
-/** Quorate as its command line uses it: a workbench in this process, with a client. */
+/** The system under test in benchmarks: a workbench in this process with an RPC client, as the command line uses it. */
 export interface Subject {
   readonly workbench: Workbench;
   readonly client: Client;
@@ -25,9 +25,9 @@ export interface Timed {
 /** Starts Quorate. Resolves when an engine responds. */
 export async function openSubject(): Promise<Subject> {
   const workbench = createWorkbench({ keepsPast: false });
-  const [near, far] = memoryTransports();
-  serveClient(far, workbench.handlers);
-  const client = new RpcClient(near);
+  const [clientTransport, serverTransport] = memoryTransports();
+  serveClient(serverTransport, workbench.handlers);
+  const client = new RpcClient(clientTransport);
   await client.call('engine.look', {});
   const timed = async (call: () => Promise<{ readonly runId: string }>): Promise<Timed> => {
     const begun = performance.now();

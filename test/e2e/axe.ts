@@ -5,7 +5,7 @@ import type { AxeResults, RunOptions } from 'axe-core';
 
 const source = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
-/** Rules whose result depends on the theme. */
+/** The axe rules whose result depends on the colour theme. */
 export const ofColours = ['color-contrast', 'link-in-text-block'];
 
 /**

@@ -8,7 +8,10 @@ import { RpcClient } from '../../shared/rpc/rpc-client.ts';
 
 export const root = join(import.meta.dirname, '..', '..');
 
-/** Keeps the results of drills apart from those of the user who runs the tests. */
+/**
+ * Environment variables that give the tests their own state folder, so that their drill results stay separate from the
+ * user's.
+ */
 export const ownState = { XDG_STATE_HOME: join(root, 'test', 'output', 'state') };
 
 /** A backend with a web server, started by `node dist/serve.js --port 0`. */
@@ -19,7 +22,7 @@ export interface Backend {
   readonly client: RpcClient;
   /** The log so far. */
   log(): string;
-  /** Ends the backend and waits for it. With SIGKILL it cannot clean up. */
+  /** Stops the backend and waits until it has exited. With SIGKILL it cannot clean up. */
   close(signal?: 'SIGTERM' | 'SIGKILL'): Promise<void>;
 }
 
@@ -54,7 +57,7 @@ export async function startBackend(
     client,
     log: () => logLines.join('\n'),
     close: async (signal = 'SIGTERM') => {
-      // Only now, so that the backend does not notice a client that leaves before it ends.
+      // With SIGKILL the client stays connected, so that the backend sees no disconnect before it dies.
       if (signal === 'SIGTERM') client.close();
       child.kill(signal);
       await exited;
