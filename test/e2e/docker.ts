@@ -11,23 +11,23 @@ export async function docker(...words: readonly string[]): Promise<string> {
   return stdout.trim();
 }
 
-/** All objects of a lab in the engine, as `kind name`. Empty if nothing is left. */
+/** Lists a lab's containers, networks and volumes as `kind name`. The list is empty if none remain. */
 export async function objectsOf(lab: string): Promise<readonly string[]> {
-  const own = ['--filter', `label=io.quorate.lab=${lab}`];
+  const labFilter = ['--filter', `label=io.quorate.lab=${lab}`];
   const [containers, networks, volumes] = await Promise.all([
-    docker('ps', '-a', ...own, '--format', 'container {{.Names}}'),
-    docker('network', 'ls', ...own, '--format', 'network {{.Name}}'),
-    docker('volume', 'ls', ...own, '--format', 'volume {{.Name}}'),
+    docker('ps', '-a', ...labFilter, '--format', 'container {{.Names}}'),
+    docker('network', 'ls', ...labFilter, '--format', 'network {{.Name}}'),
+    docker('volume', 'ls', ...labFilter, '--format', 'volume {{.Name}}'),
   ]);
   return [containers, networks, volumes].flatMap((text) => text.split('\n')).filter((line) => line !== '');
 }
 
 /** Removes what is left of a lab without using Quorate, for the end of a failed test. */
 export async function sweep(lab: string): Promise<void> {
-  const left = (await objectsOf(lab)).map((object) => object.split(' '));
+  const remainingObjects = (await objectsOf(lab)).map((object) => object.split(' '));
   // Containers first, because networks and volumes cannot be removed while they are in use.
   for (const kind of ['container', 'network', 'volume']) {
-    const names = left.flatMap(([of, name = '']) => (of === kind ? [name] : []));
+    const names = remainingObjects.flatMap(([of, name = '']) => (of === kind ? [name] : []));
     const force = kind === 'container' ? ['-f'] : [];
     await Promise.all(names.map((name) => docker(kind, 'rm', ...force, name).catch(() => undefined)));
   }
@@ -38,7 +38,7 @@ export function inNode(lab: string, node: string, ...words: readonly string[]): 
   return docker('exec', `${lab}-${node}`, ...words);
 }
 
-/** Like {@link inNode}, but also returns if the command fails. */
+/** Runs a command on a node like {@link inNode}, but reports a failure as exit code 1 instead of throwing. */
 export function tryInNode(lab: string, node: string, ...words: readonly string[]): ReturnType<Exec> {
   return inNode(lab, node, ...words).then(
     (stdout) => ({ exitCode: 0, stdout, stderr: '' }),

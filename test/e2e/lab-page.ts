@@ -1,6 +1,9 @@
 import { expect, type Locator, type Page } from '@playwright/test';
 
-/** The lab's screen. Finds everything by its visible or accessible name, like a user. */
+/**
+ * The page object for a lab's screen in end-to-end tests. It locates elements by their visible or accessible names, as
+ * a user would.
+ */
 export class LabPage {
   readonly strip: Locator;
   readonly verdict: Locator;
@@ -23,7 +26,7 @@ export class LabPage {
     return this.page.locator(`[data-node="${name}"]`);
   }
 
-  /** A database in the strip. @param title e.g. `OVN Northbound` */
+  /** Returns a database's cell in the quorum strip. @param title e.g. `OVN Northbound` */
   cell(title: string): Locator {
     return this.strip.getByRole('button', { name: title });
   }
@@ -82,7 +85,7 @@ export class LabPage {
     await this.page.getByRole('menuitem', { name: 'Actions' }).click();
   }
 
-  /** Opens the other ways or the risky ways of the incident, unless they are open. */
+  /** Expands the incident's "Other ways" or "Risky ways" section of remedies, unless it is already open. */
   async showWays(title: 'Other ways' | 'Risky ways'): Promise<Locator> {
     const ways = this.incident.locator('details', { has: this.page.locator('summary', { hasText: title }) });
     if ((await ways.getAttribute('open', { timeout: 90_000 })) === null) await ways.locator('summary').click();

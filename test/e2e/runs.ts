@@ -16,7 +16,7 @@ export function finished(client: Client, runId: string): Promise<RunView> {
 }
 
 /**
- * Repairs everything that a test broke, and waits until the lab can lose a node again.
+ * Resumes, starts and reconnects the nodes that a test broke, and waits until the lab can lose a node again.
  * @throws with the last view after a minute
  */
 export async function repairLab(client: Client, lab: string): Promise<void> {
@@ -48,13 +48,13 @@ export function until(client: Client, lab: string, wanted: (view: LabView) => bo
   });
 }
 
-/** The leader of a database. @throws if there is none */
+/** Waits until a database has a leader, and returns that node's name. @throws if there is none after a minute */
 export async function leaderOf(client: Client, lab: string, database: string): Promise<string> {
-  const view = await until(client, lab, (seen) => leaderIn(seen, database) !== null);
-  return leaderIn(view, database) ?? '';
+  const view = await until(client, lab, (seen) => findLeader(seen, database) !== null);
+  return findLeader(view, database) ?? '';
 }
 
-function leaderIn(view: LabView, database: string): string | null {
+function findLeader(view: LabView, database: string): string | null {
   const replicas = view.databases.find(({ id }) => id === database)?.replicas ?? [];
   return replicas.find(({ answers, leads }) => answers && leads)?.node ?? null;
 }

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 
-/** The text of a cell in the strip, and when it appeared, in milliseconds since 1970. */
+/** The text of a database's cell in the quorum strip, and when it appeared, in milliseconds since the epoch. */
 export interface StripSample {
   readonly at: number;
   readonly words: string;

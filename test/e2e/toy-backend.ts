@@ -6,7 +6,7 @@ import { openBrowserDoor } from '../../electron/web/browser-door.ts';
 import { createWorkbench } from '../../electron/backend/workbench.ts';
 import { toy } from '../toy/toy.ts';
 
-/** The real backend, as `quorate serve` runs it, with another list of recipes and their folder of images. */
+/** The real backend, as `quorate serve` runs it, but with only the toy recipe and its image folder. */
 const workbench = createWorkbench({
   recipes: new Map([[toy.info.kind, toy]]),
   resources: join(packageRoot, 'test', 'toy'),

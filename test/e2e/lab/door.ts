@@ -18,13 +18,16 @@ import { lxdRecipe } from './lxd-parts.ts';
 import { recipe } from './views.ts';
 import { servePage } from './page-files.ts';
 
-/** Replaces the backend for a page. Sends the views of a test, echoes terminal input, and records the calls. */
+/**
+ * A fake backend for page tests. It intercepts the page's WebSocket, sends the views that a test provides, echoes
+ * terminal input, and records RPC calls.
+ */
 export class Door {
   readonly calls: { readonly name: string; readonly input: unknown }[] = [];
   readonly terminals = new Map<string, { readonly node: string; readonly key: string; screen: string }>();
   /** Errors and warnings of the page's console. */
   readonly complaints: string[] = [];
-  /** The past view at a moment, in milliseconds since 1970. There is none unless a test defines it. */
+  /** Returns the lab's past view at a timestamp in milliseconds since the epoch. By default there is no past view. */
   past: (at: number) => PastView = () => ({ view: null, from: null, until: Date.now() });
   /**
    * Responses defined by a test, by the name of the call. They can be promises. An error they throw is returned to the
@@ -46,7 +49,10 @@ export class Door {
   readonly #watched = new Map<number, string>();
   readonly #runsTopics = new Set<number>();
   readonly #labsTopics = new Set<number>();
-  /** Of other topics: the values by their names, and the names by subscription. */
+  /**
+   * The latest values of topics without a dedicated method, by topic name. `#others` maps subscription ids to those
+   * names.
+   */
   readonly #values = new Map<string, unknown>();
   readonly #others = new Map<number, string>();
   readonly acked = new Map<number, number>();
@@ -105,7 +111,7 @@ export class Door {
     for (const [id, of] of this.#watched) if (of === run.id) this.#send({ t: 'value', id, value: run });
   }
 
-  /** The same for a run that the page did not start. */
+  /** Sends a run that the page did not start: its current state, and a list of runs that contains it. */
   listRun(run: RunView): void {
     this.run(run);
     for (const id of this.#runsTopics) this.#send({ t: 'value', id, value: [run] });
@@ -127,7 +133,7 @@ export class Door {
     for (const id of this.#cardTopics) this.#send({ t: 'value', id, value: cards });
   }
 
-  /** Sends since when the lab is recorded. */
+  /** Sends the time at which the lab's recording began, or null if it is not being recorded. */
   recording(since: number | null): void {
     for (const id of this.#recordingTopics) this.#send({ t: 'value', id, value: since });
   }
@@ -244,10 +250,10 @@ export class Door {
     // A terminal reports its size at any moment, so this would get between the calls that a test expects.
     if (name !== 'terminal.resize') this.calls.push({ name, input });
     const ok = (value: unknown): void => this.#send({ t: 'ok', id, value });
-    const own = this.answers[name];
-    if (own !== undefined) {
+    const customHandler = this.answers[name];
+    if (customHandler !== undefined) {
       const refuse = (error: WireError): void => this.#send({ t: 'error', id, error });
-      return void new Promise((resolve) => resolve(own(input))).then(ok, refuse);
+      return void new Promise((resolve) => resolve(customHandler(input))).then(ok, refuse);
     }
     if (name === 'recipe.list') return ok([recipe, lxdRecipe('lxd')]);
     if (name === 'lab.script') return ok({ script: '#!/bin/sh\nset -eu\ndocker network create microovn-1-mgmt\n' });

@@ -1,7 +1,7 @@
 import type { DrillView, Lap, Tick } from '../../../shared/model/drill.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
-/** Runs of drills in the form that the backend sends. Only for tests. */
+/** The interval between two canary writes in these drill fixtures, in milliseconds. */
 const every = 200;
 
 /** Writes until `end`, which fail between two moments. All times are milliseconds after the fault. */

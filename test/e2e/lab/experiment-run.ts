@@ -4,8 +4,11 @@ import type { RunView } from '../../../shared/model/run.ts';
 const nodes = ['node-1', 'node-2', 'node-3'];
 const [cutAt, promotedAt, healedAt, duration] = [4000, 9000, 20_000, 26_000];
 
-/** @param loses whether the old primary acknowledges writes while it is cut off */
-function pointAt(node: string, ms: number, loses: boolean): WritePoint {
+/**
+ * Builds the write that a node's client makes at `ms`.
+ * @param loses whether the old primary acknowledges writes while it is partitioned
+ */
+function buildWritePoint(node: string, ms: number, loses: boolean): WritePoint {
   const took = (loses ? 3 : 9) + ((ms * 7919) % 1100) / 100;
   if (node === 'node-1' && ms >= cutAt && ms < healedAt)
     return loses ? { node, ms, took, result: 'lost' } : { node, ms, took: 2000, result: 'unknown' };
@@ -13,10 +16,13 @@ function pointAt(node: string, ms: number, loses: boolean): WritePoint {
   return leads ? { node, ms, took, result: 'acknowledged' } : { node, ms, took: took / 2, result: 'refused' };
 }
 
-/** The report of a split brain. @param loses false for synchronous replication */
+/**
+ * Builds the report of a split-brain experiment as a test fixture.
+ * @param loses whether acknowledged writes are lost; false for synchronous replication
+ */
 export function splitBrain(id: string, loses: boolean): ExperimentReport {
   const points = nodes
-    .flatMap((node) => Array.from({ length: duration / 200 }, (_, index) => pointAt(node, index * 200, loses)))
+    .flatMap((node) => Array.from({ length: duration / 200 }, (_, index) => buildWritePoint(node, index * 200, loses)))
     .filter(({ result, ms }) => result !== 'unknown' || ms % 2000 === 0);
   const countsOf = (some: readonly WritePoint[]) => {
     const number = (result: string) => some.filter((point) => point.result === result).length;

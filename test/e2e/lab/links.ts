@@ -5,10 +5,10 @@ import { planPartition } from '../../../shared/links/partition.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import type { LinkState, Partition } from '../../../shared/model/link.ts';
 
-/** A fault in one network, or in all. */
+/** A link fault in the named network, or in all of the lab's networks if `network` is omitted. */
 export type Fault = LinkState & { readonly network?: string };
 
-/** The lab with these faults. Its databases have not noticed them. */
+/** Returns the lab view with these link faults and their warnings. The databases' state is unchanged. */
 export function withFaults(view: LabView, faults: readonly Fault[]): LabView {
   const roles = view.networks.map(({ role }) => role);
   const links = faults.flatMap((fault) =>
@@ -18,7 +18,7 @@ export function withFaults(view: LabView, faults: readonly Fault[]): LabView {
   return { ...linked, warnings: withLinkWarnings(linked, new KnownLinks(linked)) };
 }
 
-/** The faults of a partition. */
+/** Returns the link faults (100 % packet loss) that make up a partition. */
 export function cutsOf(view: LabView, partition: Partition): readonly Fault[] {
   return planPartition(view, partition).links.map(({ from, to }) => ({ from, to, delayMs: 0, loss: 100 }));
 }

@@ -1,6 +1,6 @@
 import type { LogBatch, LogLine } from '../../../shared/model/logs.ts';
 
-/** A batch of the topic `logs` with these lines, by default of the last second. */
+/** Builds a batch of the `logs` topic from these lines. A line's timestamp defaults to the current time. */
 export const logBatch = (lines: readonly Partial<LogLine>[], more: Partial<LogBatch> = {}): LogBatch => ({
   first: false,
   lines: lines.map((line) => ({ at: Date.now(), node: 'node-1', file: 'chassis', level: 'info', text: '', ...line })),
@@ -10,7 +10,7 @@ export const logBatch = (lines: readonly Partial<LogLine>[], more: Partial<LogBa
   ...more,
 });
 
-/** An election, 30, 20 and 10 seconds ago. */
+/** Builds the log lines of a Raft election, dated 30, 20 and 10 seconds ago. */
 export const election = (): LogBatch =>
   logBatch(
     [
