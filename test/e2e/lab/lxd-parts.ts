@@ -156,7 +156,7 @@ export const lxdRecipe = (kind: 'lxd' | 'incus'): RecipeCard => ({
   image: kind === 'lxd' ? 'ready' : 'to-build',
 });
 
-const thing = (
+const buildEntity = (
   kind: string,
   name: string,
   state: string | null,
@@ -167,7 +167,7 @@ const thing = (
   name,
   state,
   pending: state === 'Pending',
-  // Remove duplicates, because a lab may have only one node.
+  // Remove duplicate nodes, because a lab may have only one node.
   on: [...new Set(nodes)].map((node) => ({ node, state: null })),
   facts,
 });
@@ -176,19 +176,19 @@ const thing = (
 export function kept(nodes: readonly string[], how: 'full' | 'little' | 'nothing' | 'old'): EntitiesView {
   const [one = '', two = one, three = two] = nodes;
   const little = [
-    thing('storage pool', 'local', 'Created', nodes, [{ label: 'Driver', value: 'dir' }]),
-    thing('network', 'lxdbr0', 'Created', nodes, [{ label: 'Type', value: 'bridge' }]),
+    buildEntity('storage pool', 'local', 'Created', nodes, [{ label: 'Driver', value: 'dir' }]),
+    buildEntity('network', 'lxdbr0', 'Created', nodes, [{ label: 'Type', value: 'bridge' }]),
   ];
   const full = [
-    thing('instance', 'c1', 'Running', [one], [{ label: 'Type', value: 'container' }]),
-    thing('instance', 'c2', 'Stopped', [two], [{ label: 'Type', value: 'container' }]),
-    thing('instance', 'web-1', 'Running', [three]),
-    thing('instance', 'web-2', 'Running', [three]),
+    buildEntity('instance', 'c1', 'Running', [one], [{ label: 'Type', value: 'container' }]),
+    buildEntity('instance', 'c2', 'Stopped', [two], [{ label: 'Type', value: 'container' }]),
+    buildEntity('instance', 'web-1', 'Running', [three]),
+    buildEntity('instance', 'web-2', 'Running', [three]),
     ...little,
-    thing('storage pool', 'data', 'Pending', [one, two], [{ label: 'Driver', value: 'dir' }]),
-    thing('image', 'tiny', null, [one, two], [{ label: 'Fingerprint', value: '4f0a1c9e2b77' }]),
-    thing('storage volume', 'web', null, [one]),
-    thing('storage volume', 'web', null, [two]),
+    buildEntity('storage pool', 'data', 'Pending', [one, two], [{ label: 'Driver', value: 'dir' }]),
+    buildEntity('image', 'tiny', null, [one, two], [{ label: 'Fingerprint', value: '4f0a1c9e2b77' }]),
+    buildEntity('storage volume', 'web', null, [one]),
+    buildEntity('storage volume', 'web', null, [two]),
   ];
   return {
     source: 'lxc query',

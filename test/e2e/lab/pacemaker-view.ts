@@ -5,7 +5,7 @@ import type { EntityView } from '../../../shared/model/entity.ts';
 import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';
 
-/** Where the address is: the number of a node, or null for none. */
+/** The number of the node that holds the virtual IP address, or null if none does. */
 type NodeNumber = number | null;
 
 /** A Pacemaker lab of three nodes, in the form that the backend sends. Only for tests. */

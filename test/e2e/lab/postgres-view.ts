@@ -7,7 +7,7 @@ import type { LabView } from '../../../shared/model/lab.ts';
 import { labView } from './views.ts';
 import { streaming } from '../../fakes/shared/traits.ts';
 
-/** A lab with these servers, as their observer shows it. Only for tests. */
+/** Builds the view of a PostgreSQL lab with these servers, as their observer would report it. Only for tests. */
 export function postgresView(all: readonly ServerFacts[], facts: Partial<LabView> = {}): LabView {
   const base = labView({ nodes: all.length });
   const subject = { id: 'postgres', title: 'PostgreSQL', short: 'PostgreSQL', ...streaming } as const;

@@ -15,7 +15,10 @@ export async function openScreen(page: Page, shape: Shape = healthy): Promise<Do
   return openView(page, labView(shape));
 }
 
-/** The same with a view of any recipe. @param answers responses defined by the test, by the name of the call */
+/**
+ * Opens the lab's screen with a fake backend and a view of any recipe.
+ * @param answers responses defined by the test, by RPC method name
+ */
 export async function openView(page: Page, view: LabView, answers: Door['answers'] = {}): Promise<Door> {
   const door = new Door(view, record(view, null));
   Object.assign(door.answers, answers);

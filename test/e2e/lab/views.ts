@@ -15,6 +15,7 @@ const seen = (ageMs: number, answers = true) => ({
   answers,
 });
 
+/** The description of a fake MicroOVN lab, from which `labView` builds a view. */
 export interface Shape {
   readonly name?: string;
   readonly nodes: number;
@@ -40,14 +41,15 @@ export function labView(shape: Shape): LabView {
   const nameOf = shape.nodeName ?? ((index: number): string => `node-${String(index)}`);
   const numbers = Array.from({ length: shape.nodes }, (_, index) => index + 1);
   const fate = (index: number) => shape.fate?.[index];
-  const dark = (index: number): boolean => ['killed', 'stopped', 'paused', 'silent'].includes(fate(index) ?? '');
+  const isUnresponsive = (index: number): boolean =>
+    ['killed', 'stopped', 'paused', 'silent'].includes(fate(index) ?? '');
   const voters = Math.min(3, shape.nodes);
 
   const replicaOf = (database: (typeof databases)[number], index: number): Replica => {
     const votes = index <= voters && fate(index) !== 'waiting';
     const asked = shape.leaders?.[database.id];
     const leader = asked === undefined ? 1 : asked;
-    const leads = leader === index && !dark(index);
+    const leads = leader === index && !isUnresponsive(index);
     const candidate = shape.candidates?.[database.id] === index;
     const kind: ReplicaKind =
       fate(index) === 'killed' || fate(index) === 'stopped'
@@ -75,7 +77,7 @@ export function labView(shape: Shape): LabView {
       // Node 20 takes many times as long for an object that begins with a spread, and simulated labs make thousands of
       // these.
       node: nameOf(index),
-      ...seen(dark(index) ? 4200 : 300 + index * 40, !dark(index)),
+      ...seen(isUnresponsive(index) ? 4200 : 300 + index * 40, !isUnresponsive(index)),
       kind,
       role: leads
         ? 'leader'
@@ -103,13 +105,17 @@ export function labView(shape: Shape): LabView {
       notCommitted: votes ? 0 : null,
       connections: votes
         ? peers.flatMap((other) =>
-            dark(other) || fate(other) === 'cut' || fate(index) === 'cut'
+            isUnresponsive(other) || fate(other) === 'cut' || fate(index) === 'cut'
               ? [`(->${id(other)})`]
               : [`->${id(other)}`, `<-${id(other)}`],
           )
         : [],
       ...(votes
-        ? { peers: peers.filter((other) => !dark(other) && fate(other) !== 'cut' && fate(index) !== 'cut').map(id) }
+        ? {
+            peers: peers
+              .filter((other) => !isUnresponsive(other) && fate(other) !== 'cut' && fate(index) !== 'cut')
+              .map(id),
+          }
         : {}),
       servers: votes
         ? numbers
@@ -141,10 +147,10 @@ export function labView(shape: Shape): LabView {
       services: what === 'waiting' ? [] : index <= 3 ? ['central', 'chassis', 'switch'] : ['chassis', 'switch'],
       usage: ended ? null : { cpuPercent: 0.2 + index / 10, memoryMiB: 28 + (index % 3), observedAt: now() },
       memoryLimitMiB: 256,
-      answers: seen(dark(index) ? 4200 : 200, !dark(index)),
+      answers: seen(isUnresponsive(index) ? 4200 : 200, !isUnresponsive(index)),
     };
   });
-  const hurt = (index: number): boolean => dark(index) || fate(index) === 'cut';
+  const isUnreachable = (index: number): boolean => isUnresponsive(index) || fate(index) === 'cut';
   const tunnels = numbers.flatMap((a) =>
     numbers
       .filter((b) => b > a)
@@ -152,7 +158,7 @@ export function labView(shape: Shape): LabView {
         from: nameOf(a),
         to: nameOf(b),
         type: 'geneve',
-        state: hurt(a) || hurt(b) ? 'down' : 'up',
+        state: isUnreachable(a) || isUnreachable(b) ? 'down' : 'up',
       })),
   );
   const electing = databases.map((database) => database.id).filter((key) => shape.leaders?.[key] === null);
@@ -177,7 +183,7 @@ export function labView(shape: Shape): LabView {
       name: node.name,
       address: `172.28.31.${String(11 + index)}:6686`,
       role: index < 3 ? 'voter' : index === 3 ? 'stand-by' : 'spare',
-      status: hurt(index + 1) ? 'UNREACHABLE' : 'ONLINE',
+      status: isUnreachable(index + 1) ? 'UNREACHABLE' : 'ONLINE',
     })),
     databases: databases.map((database): DatabaseView => ({
       ...database,
@@ -197,7 +203,7 @@ export function labView(shape: Shape): LabView {
               type: '',
               addresses: [`00:00:00:00:00:0${String(index)} 10.0.0.${String(index)}`],
               node: nameOf(index),
-              up: !hurt(index),
+              up: !isUnreachable(index),
             })),
       chassis: nodes.map((node, index) => ({
         name: node.name,

@@ -63,7 +63,7 @@ export function walkthroughAt(lab: string, at: number, more: Partial<Walkthrough
   return viewOfStep(firstLab(), lab, at, more);
 }
 
-/** The same for any walkthrough. */
+/** Builds the view of any walkthrough at step `at`, before the learner has done anything. */
 export function viewOfStep(
   walkthrough: ReturnType<typeof firstLab>,
   lab: string,

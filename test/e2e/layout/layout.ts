@@ -43,7 +43,7 @@ export async function expectFits(page: Page, where: string): Promise<void> {
   expect.soft(faults, message).toEqual([]);
 }
 
-/** The same in both {@link windows}. */
+/** Expects no layout fault at either of the sizes in {@link windows}. */
 export async function expectFitsBoth(page: Page, where: string): Promise<void> {
   for (const size of windows) {
     await page.setViewportSize(size);

@@ -41,7 +41,7 @@ async function walkMenu(page: Page, open: () => Promise<void>, seen: Set<string>
   }
 }
 
-/** Presses Escape until it is gone. A dialog ignores the key until it has the focus. */
+/** Presses Escape until the menu or dialog has closed. A dialog ignores the key until it has the focus. */
 export async function close(page: Page, open: Locator): Promise<void> {
   await expect(async () => {
     if ((await open.count()) > 0) await page.keyboard.press('Escape');
