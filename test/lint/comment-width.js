@@ -1,7 +1,9 @@
 /** The `printWidth` of `.oxfmtrc.json`. The formatter wraps code to it, but leaves comments as they are. */
 const maxColumns = 120;
 
-/** A line may be longer if wrapping cannot help: it has a word that is too long, or is a directive for a tool. */
+/**
+ * Matches lines that may be longer because wrapping cannot help: those with a very long word, and directives for tools.
+ */
 const unwrappable = /\S{80}|^\s*(\/\/|\/\*|<!--) *(eslint-|oxlint-|@ts-|svelte-ignore)/;
 
 /** A lint rule that reports lines of comments that are wider than the code. */

@@ -5,7 +5,10 @@ import quorate from './own-rules.js';
 
 const oxlint = createRequire(import.meta.url)('../../.oxlintrc.json');
 
-/** ESLint only checks Svelte's files. Oxlint is much faster, but knows neither markup nor runes. */
+/**
+ * The ESLint configuration, which only covers Svelte files. Oxlint checks everything else: it is much faster, but
+ * understands neither Svelte's markup nor its runes.
+ */
 export default tseslint.config(...tseslint.configs.recommended, ...svelte.configs.recommended, {
   files: ['**/*.svelte', '**/*.svelte.ts'],
   languageOptions: { parserOptions: { parser: tseslint.parser, extraFileExtensions: ['.svelte'] } },

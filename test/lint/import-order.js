@@ -1,8 +1,8 @@
 import { dirname, join, relative, resolve, sep } from 'node:path';
 
 /**
- * The modules of `electron/`, lowest first. A file may import from its own module and from earlier rows. A file belongs
- * to the longest entry that its path starts with.
+ * The layers of `electron/`, lowest first, each a row of modules. A file may import from its own module and from
+ * earlier rows. A file belongs to the longest entry that its path starts with.
  */
 const rows = [
   ['lib'],
@@ -52,7 +52,10 @@ export function findImportViolation(file, imported) {
   return isOneProduct ? 'Generic code only imports products/index.ts.' : null;
 }
 
-/** A lint rule for {@link findImportViolation}. */
+/**
+ * A lint rule that enforces the layering of `electron/`, by reporting each relative import that
+ * {@link findImportViolation} rejects.
+ */
 export const importOrder = {
   create(context) {
     const check = ({ source }) => {

@@ -2,12 +2,18 @@ import { commentWidth } from './comment-width.js';
 import { importOrder } from './import-order.js';
 import { ownWords } from './own-words.js';
 
-/** A rule that reports all code that matches a selector. @param {string} selector @param {string} message */
+/**
+ * Creates a lint rule that reports all code that matches an AST selector.
+ * @param {string} selector
+ * @param {string} message
+ */
 const forbid = (selector, message) => ({
   create: (context) => ({ [selector]: (node) => context.report({ node, message }) }),
 });
 
-/** `if (…) return;` directly in the function of `it(…)`, `test(…)` or their `each` and `for`. */
+/**
+ * A selector for `if (…) return;` directly in the callback of `it(…)`, `test(…)` or their `each` and `for` variants.
+ */
 const earlyReturn = [
   'CallExpression:matches([callee.name=/^(it|test)$/], [callee.callee.object.name=/^(it|test)$/])',
   ':function > BlockStatement > IfStatement > ReturnStatement',

@@ -1,24 +1,27 @@
-/** The names under which the code keeps its sentences. */
-const sentences = new Set(['message', 'fix', 'title', 'label', 'why', 'note', 'headline']);
-const searches = new Set(['includes', 'startsWith', 'endsWith', 'indexOf', 'match', 'search']);
+/** The names of the variables and properties that hold user-facing text. */
+const userTextNames = new Set(['message', 'fix', 'title', 'label', 'why', 'note', 'headline']);
+const searchMethods = new Set(['includes', 'startsWith', 'endsWith', 'indexOf', 'match', 'search']);
 
-/** Whether an expression is one of these, also as `error?.fix` or `fix ?? ''`. */
-function isSentence(node) {
-  if (node?.type === 'ChainExpression') return isSentence(node.expression);
-  if (node?.type === 'LogicalExpression') return isSentence(node.left);
-  return sentences.has((node?.type === 'MemberExpression' ? node.property : node)?.name);
+/** Returns whether an expression reads user-facing text, including forms such as `error?.fix` and `fix ?? ''`. */
+function isUserText(node) {
+  if (node?.type === 'ChainExpression') return isUserText(node.expression);
+  if (node?.type === 'LogicalExpression') return isUserText(node.left);
+  return userTextNames.has((node?.type === 'MemberExpression' ? node.property : node)?.name);
 }
 
-/** Whether a text or a pattern is written in the code and has a word. */
+/** Returns whether a node is a string, template or regular expression literal that contains a word. */
 function hasWords(node) {
   if (node?.type === 'TemplateLiteral') return node.quasis.some(({ value }) => /[a-z]{2}/i.test(value.raw));
   return node?.type === 'Literal' && (node.regex ?? typeof node.value === 'string') && /[a-z]{2}/i.test(node.raw);
 }
 
-/** A single word in small letters is an id, e.g. `note === 'take'`. */
+/** Returns whether a literal is prose. A single lower-case word counts as an id instead, e.g. in `note === 'take'`. */
 const isWording = (node) => hasWords(node) && !/^[a-z][a-z/-]*$/.test(node.value ?? ' ');
 
-/** A lint rule: code does not decide by the wording of a message, a title or a label, which can then change freely. */
+/**
+ * A lint rule that forbids searching or comparing the text of Quorate's own messages, titles and labels. Logic must use
+ * ids, so that the wording can change freely.
+ */
 export const ownWords = {
   meta: { type: 'problem', schema: [] },
   create(context) {
@@ -28,12 +31,12 @@ export const ownWords = {
       'CallExpression[callee.type="MemberExpression"]'(node) {
         const { object, property } = node.callee;
         const [first] = node.arguments;
-        const isSearch = searches.has(property.name) && isSentence(object) && hasWords(first);
-        if (isSearch || (['test', 'exec'].includes(property.name) && isSentence(first)))
+        const isSearch = searchMethods.has(property.name) && isUserText(object) && hasWords(first);
+        if (isSearch || (['test', 'exec'].includes(property.name) && isUserText(first)))
           context.report({ node, message });
       },
       'BinaryExpression[operator=/^[!=]==$/]'(node) {
-        if (isSentence(node.left) && isWording(node.right)) context.report({ node, message });
+        if (isUserText(node.left) && isWording(node.right)) context.report({ node, message });
       },
     };
   },

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Finds forgotten promises, with the rules in `oxlint.json`. They need types, which Oxlint gets from TypeScript 7 in
- * seconds, and ESLint from TypeScript 6 in many minutes.
+ * Lints the project for unhandled promises, with the rules in `oxlint.json`. These rules need type information, which
+ * Oxlint gets from TypeScript 7 in seconds, whereas ESLint takes many minutes with TypeScript 6.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -13,10 +13,10 @@ const modules = join(root, 'node_modules');
 const suffix = '.script.ts';
 
 /**
- * Prints what Oxlint finds.
+ * Runs Oxlint on these paths and prints its findings.
  * @param {string} cwd
  * @param {readonly string[]} paths
- * @returns {boolean} whether they pass
+ * @returns {boolean} whether the files pass
  */
 function lint(cwd, paths) {
   const options = ['--type-aware', '--config', join(import.meta.dirname, 'oxlint.json'), '--format=unix'];
@@ -30,14 +30,20 @@ function lint(cwd, paths) {
   return status === 0;
 }
 
-/** The scripts of a component, each on the lines that it has there. @param {string} component */
-const scriptsOf = (component) =>
+/**
+ * Extracts the `<script>` blocks of a Svelte component. The markup is blanked, so line numbers stay the same.
+ * @param {string} component
+ */
+const extractScripts = (component) =>
   component
     .split(/^<script\b.*>$([^]*?)^<\/script>/m)
     .map((part, index) => (index % 2 === 1 ? part : part.replaceAll(/./g, '')))
     .join('');
 
-/** Oxlint has no types in a component. So its scripts are checked as a file beside it, in a copy of the folder. */
+/**
+ * Lints the Svelte components. Oxlint has no type information inside a component, so each one's scripts are written to
+ * a TypeScript file beside it, in a temporary copy of the sources.
+ */
 function lintComponents() {
   const copy = mkdtempSync(join(tmpdir(), 'quorate-lint-'));
   try {
@@ -48,7 +54,7 @@ function lintComponents() {
       .filter((path) => path.endsWith('.svelte'))
       .map((path) => join('renderer', path));
     for (const path of components)
-      writeFileSync(join(copy, path + suffix), `${scriptsOf(readFileSync(join(copy, path), 'utf8'))}\nexport {};`);
+      writeFileSync(join(copy, path + suffix), `${extractScripts(readFileSync(join(copy, path), 'utf8'))}\nexport {};`);
     return lint(
       copy,
       components.map((path) => path + suffix),

@@ -3,46 +3,55 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** What is built, installed or recorded. */
+/** Paths that are not searched: Git's data, build output, installed packages and recorded fixtures. */
 const skipped = /(^|\/)(\.git|node_modules|dist)$|^(release|test\/output|test\/fixtures)$/;
 
 /**
  * Runs ShellCheck on the shell files below a folder, and `perl -c` on the Perl files.
  * @param {string} root
  * @param {readonly string[]} exempt paths that are not checked
- * @returns {string[]} what is wrong
+ * @returns {string[]} a message for each problem, including exemptions that name no script
  */
 export function checkScripts(root, exempt) {
-  const scripts = filesIn(root, '').filter((path) => languageOf(root, path) !== null);
-  const gone = exempt.filter((path) => !scripts.includes(path));
+  const scripts = listFiles(root, '').filter((path) => detectLanguage(root, path) !== null);
+  const staleExemptions = exempt.filter((path) => !scripts.includes(path));
   return [
-    ...gone.map((path) => `${path} is no script any more. Remove it from test/lint/unchecked-scripts.txt.`),
+    ...staleExemptions.map((path) => `${path} is no script any more. Remove it from test/lint/unchecked-scripts.txt.`),
     ...scripts.filter((path) => !exempt.includes(path)).flatMap((path) => check(root, path)),
   ];
 }
 
-/** @param {string} root @param {string} folder @returns {string[]} */
-function filesIn(root, folder) {
+/**
+ * Lists the files below `folder` recursively, as paths relative to `root`.
+ * @param {string} root
+ * @param {string} folder
+ * @returns {string[]}
+ */
+function listFiles(root, folder) {
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
     if (skipped.test(path)) return [];
-    return entry.isDirectory() ? filesIn(root, path) : entry.isFile() ? [path] : [];
+    return entry.isDirectory() ? listFiles(root, path) : entry.isFile() ? [path] : [];
   });
 }
 
-/** By the extension, or else by the first line. @param {string} root @param {string} path */
-function languageOf(root, path) {
+/**
+ * Detects a script's language from its extension or its shebang line. Returns null unless it is shell or Perl.
+ * @param {string} root
+ * @param {string} path
+ */
+function detectLanguage(root, path) {
   if (/\.(sh|bash)$/.test(path)) return 'shell';
   if (/\.p[lm]$/.test(path)) return 'perl';
   const program = /^#!.*?[/ ]((?:[bd]?a|k)?sh|perl)(?:\s|$)/.exec(readFileSync(join(root, path), 'latin1'))?.[1];
   return program === undefined ? null : program === 'perl' ? 'perl' : 'shell';
 }
 
-/** @param {string} root @param {string} path @returns {string[]} */
+/** Checks one script and returns its problems. @param {string} root @param {string} path @returns {string[]} */
 function check(root, path) {
-  // The files of a node image find its modules where the image has them.
+  // A Perl script of a node image loads its modules from that image's `site_perl` folder.
   const modules = path.replace(/\/root\/.*/, '/root/usr/local/lib/site_perl');
-  const isPerl = languageOf(root, path) === 'perl';
+  const isPerl = detectLanguage(root, path) === 'perl';
   const program = isPerl ? 'perl' : 'shellcheck';
   const options = isPerl ? ['-c', `-I${modules}`] : ['--external-sources', '--source-path=SCRIPTDIR', '--format=gcc'];
   const { error, status, stdout, stderr } = spawnSync(program, [...options, path], { cwd: root, encoding: 'utf8' });

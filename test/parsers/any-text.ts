@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 
-const words = [
+const keywords = [
   'recipe',
   'settings',
   'cluster',
@@ -12,7 +12,7 @@ const words = [
   '# pxname,svname',
   '<pacemaker-result>',
 ];
-const signs = [
+const punctuation = [
   ': ',
   '- ',
   '\n',
@@ -43,7 +43,12 @@ const signs = [
   '\r\n',
 ];
 
-/** Any text, but with the words and signs that have a meaning for the parsers. */
+/**
+ * A fast-check generator for fuzzing parsers: random text mixed with the keywords and punctuation that have a meaning
+ * for them.
+ */
 export const anyText = fc
-  .array(fc.oneof(fc.constantFrom(...words, ...signs), fc.string({ unit: 'binary', maxLength: 5 })), { maxLength: 60 })
+  .array(fc.oneof(fc.constantFrom(...keywords, ...punctuation), fc.string({ unit: 'binary', maxLength: 5 })), {
+    maxLength: 60,
+  })
   .map((parts) => parts.join(''));

@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 
-/** The output of a program, and what must be read from it. */
+/**
+ * A generated case for a parser's property test: a program's output (`text`), and the fields that the parser must
+ * extract from it (`facts`).
+ */
 export interface Printed {
   readonly text: string;
   readonly facts: object;
@@ -10,7 +13,7 @@ const id = fc.stringMatching(/^[0-9a-f]{4}$/);
 const port = fc.integer({ min: 1, max: 65_535 });
 const address = fc.tuple(fc.constantFrom('tcp', 'ssl'), fc.ipV4(), port).map((parts) => parts.join(':'));
 
-/** `ovn-appctl cluster/status`, in the form of `raft_unixctl_status` (ovsdb/raft.c). */
+/** Generates output of `ovn-appctl cluster/status`, in the format of `raft_unixctl_status` (ovsdb/raft.c). */
 export const clusterStatus: fc.Arbitrary<Printed> = fc
   .record({
     servers: fc.uniqueArray(fc.record({ id, address, index: fc.nat(), age: fc.option(fc.nat()) }), {
@@ -55,14 +58,16 @@ export const clusterStatus: fc.Arbitrary<Printed> = fc
     };
   });
 
-/** Without line breaks and other characters that XML does not keep in attributes. */
+/** Generates names without line breaks and other characters that XML does not preserve in attributes. */
 const name = fc
   .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
   .filter((text) => !/[^\S ]|[\p{Cc}\ufffe\uffff]/u.test(text));
-const escaped = (text: string) =>
+const escapeXml = (text: string) =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
 
-/** `crm_mon --output-as=xml`, with the elements that are read (xml/api/crm_mon-2.25.rng). */
+/**
+ * Generates output of `crm_mon --output-as=xml`, with only the elements that Quorate parses (xml/api/crm_mon-2.25.rng).
+ */
 export const crmMon: fc.Arbitrary<Printed> = fc
   .record({
     nodes: fc.uniqueArray(name, { minLength: 1, maxLength: 5 }),
@@ -71,13 +76,13 @@ export const crmMon: fc.Arbitrary<Printed> = fc
     reason: name,
   })
   .map(({ nodes, quorate, resource, reason }) => {
-    const [dc = ''] = nodes.map(escaped);
+    const [dc = ''] = nodes.map(escapeXml);
     const text = `<?xml version="1.0"?>
 <pacemaker-result>
   <summary><current_dc present="true" name="${dc}" with_quorum="${quorate}"/></summary>
-  <nodes>${nodes.map((one, index) => `<node name="${escaped(one)}" id="${index}" online="true" is_dc="${index === 0}"/>`).join('')}</nodes>
-  <resources><resource id="${escaped(resource)}" role="Started" managed="true"><node name="${dc}"/></resource></resources>
-  <failures><failure node="${dc}" exitreason="${escaped(reason)}"/></failures>
+  <nodes>${nodes.map((one, index) => `<node name="${escapeXml(one)}" id="${index}" online="true" is_dc="${index === 0}"/>`).join('')}</nodes>
+  <resources><resource id="${escapeXml(resource)}" role="Started" managed="true"><node name="${dc}"/></resource></resources>
+  <failures><failure node="${dc}" exitreason="${escapeXml(reason)}"/></failures>
 </pacemaker-result>
 `;
     const listed = nodes.map((one, index) => ({ name: one, id: String(index), online: true, isDc: index === 0 }));
@@ -85,9 +90,9 @@ export const crmMon: fc.Arbitrary<Printed> = fc
     return { text, facts: { dc: nodes[0], quorate, nodes: listed, instances, failures: [{ node: nodes[0], reason }] } };
   });
 
-const cell = (text: string) => (/[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
+const quoteCsvCell = (text: string) => (/[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
 
-/** `show stat` of HAProxy, with some of its columns in any order after the first two. */
+/** Generates the CSV output of HAProxy's `show stat`, with some of its columns in any order after the first two. */
 export const showStat: fc.Arbitrary<Printed> = fc
   .record({
     servers: fc.uniqueArray(fc.record({ name, check: name, sessions: fc.nat() }), {
@@ -99,7 +104,7 @@ export const showStat: fc.Arbitrary<Printed> = fc
   })
   .map(({ servers, columns }) => {
     const row = (of: string, values: Readonly<Record<string, string>>) =>
-      ['nb', cell(of), ...columns.map((column) => cell(values[column] ?? ''))].join(',');
+      ['nb', quoteCsvCell(of), ...columns.map((column) => quoteCsvCell(values[column] ?? ''))].join(',');
     const lines = servers.map(({ name: of, check, sessions }) =>
       row(of, { status: 'UP', last_chk: check, scur: String(sessions) }),
     );

@@ -1,4 +1,4 @@
-/** Public keys that have another name in the model. */
+/** Maps keys of the public JSON to their names in the internal model, where the two differ. */
 const renamed: Readonly<Record<string, string>> = {
   aside: 'auxiliary',
   asideConsole: 'auxiliaryConsole',
@@ -7,8 +7,8 @@ const renamed: Readonly<Record<string, string>> = {
 };
 
 /**
- * Public JSON in the words of the model. The releases printed their model as it was, so this makes a value of today's
- * from their output.
+ * Converts recorded public JSON to the internal model, by translating the keys and values whose names differ. The
+ * recorded releases printed their model directly, so the result can serve as a model value in compatibility tests.
  */
 export function asModel(json: unknown): unknown {
   if (Array.isArray(json)) return json.map(asModel);
@@ -16,7 +16,7 @@ export function asModel(json: unknown): unknown {
   const entries = Object.entries(json).map(([key, value]: [string, unknown]) => {
     if (value === 'flow' && (key === 'do' || key === 'kind')) return [key, 'action'];
     if (value === 'restore' && key === 'do') return [key, 'reconnect'];
-    // The attributes of an event are public as they are.
+    // An event's attributes have the same keys in both forms.
     return [renamed[key] ?? key, key === 'attributes' ? value : asModel(value)];
   });
   return Object.fromEntries(entries);

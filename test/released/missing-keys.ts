@@ -1,20 +1,28 @@
-/** Keys of `inspect` whose values are words that scripts and conditions compare. */
-const words =
+/**
+ * Matches the paths in the output of `inspect` whose values must stay the same too, because scripts and conditions
+ * compare them.
+ */
+const stableValuePaths =
   /^(databases\[]\.(id|protocol|replicas\[]\.(kind|role))|members\[]\.(role|status)|networks\[]\.role|nodes\[]\.services\[]|.*\.facts\[]\.label|entities\.entities\[]\.kind)$/;
 
 /**
- * The keys, types and words of recorded outputs that a new one lacks, e.g. `nodes[].cut: boolean`. Null says nothing
- * about a type.
+ * Checks JSON output for backward compatibility. Returns the keys, types and stable values of the `recorded` outputs
+ * that `current` lacks, e.g. `nodes[].cut: boolean`. A recorded null requires the key, but no type.
  */
-export function missingKeys(recorded: readonly unknown[], now: unknown): string[] {
-  const present = new Set(linesOf(JSON.parse(JSON.stringify(now)), ''));
-  return [...new Set(recorded.flatMap((output) => linesOf(output, '')))].filter((line) => !present.has(line));
+export function missingKeys(recorded: readonly unknown[], current: unknown): string[] {
+  const present = new Set(describeShape(JSON.parse(JSON.stringify(current)), ''));
+  return [...new Set(recorded.flatMap((output) => describeShape(output, '')))].filter((line) => !present.has(line));
 }
 
-function linesOf(value: unknown, path: string): string[] {
+/** Flattens a JSON value into lines of the forms `PATH` and `PATH: TYPE`, or `PATH: VALUE` for a stable value. */
+function describeShape(value: unknown, path: string): string[] {
   if (value === null) return [path];
-  if (Array.isArray(value)) return [path, `${path}: list`, ...value.flatMap((item) => linesOf(item, `${path}[]`))];
-  if (typeof value !== 'object') return [path, `${path}: ${words.test(path) ? JSON.stringify(value) : typeof value}`];
-  const keys = Object.entries(value).flatMap(([key, part]) => linesOf(part, path === '' ? key : `${path}.${key}`));
+  if (Array.isArray(value))
+    return [path, `${path}: list`, ...value.flatMap((item) => describeShape(item, `${path}[]`))];
+  if (typeof value !== 'object')
+    return [path, `${path}: ${stableValuePaths.test(path) ? JSON.stringify(value) : typeof value}`];
+  const keys = Object.entries(value).flatMap(([key, part]) =>
+    describeShape(part, path === '' ? key : `${path}.${key}`),
+  );
   return [path, `${path}: object`, ...keys];
 }

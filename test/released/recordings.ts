@@ -5,29 +5,30 @@ import { join } from 'node:path';
 export const releases = ['6e241ea', '57292c8', '19e4a0b2', 'ea21df4a'] as const;
 export type Release = (typeof releases)[number];
 
+/** Returns the path of a file recorded from a release, for the backward compatibility tests. */
 export const recordingPath = (release: Release, name: string): string =>
   join(import.meta.dirname, '..', 'fixtures', 'released', release, name);
 
-/** The lines of a recording. */
+/** Reads the JSON lines of a release's recording `NAME.jsonl`. */
 export function recorded<T>(release: Release, name: string): T[] {
   const lines = readFileSync(recordingPath(release, `${name}.jsonl`), 'utf8').trimEnd();
   return lines.split('\n').map((line) => JSON.parse(line) as T);
 }
 
-/** The lines of a recording that all releases have. */
+/** Reads the recording with this name from every release, and adds the release to each line. */
 export const ofAllReleases = <T extends object>(name: string) =>
   releases.flatMap((release) => recorded<T>(release, name).map((line) => ({ release, ...line })));
 
-/** What a command printed with `--json`. JSON lines are a list. */
+/** What a command of a release printed with `--json`. Output in JSON Lines is stored as an array. */
 export interface Printed {
   readonly command: string;
   readonly recipe: string;
-  /** What had gone wrong, e.g. `kill`. Missing if the lab was healthy. */
+  /** The fault that preceded the command, e.g. `kill`. Absent if the lab was healthy. */
   readonly after?: string;
   readonly output: unknown;
 }
 
-/** What the releases printed for a healthy lab of a recipe. */
+/** Lists what a command printed in the releases for a healthy lab of this recipe. */
 export const printedFor = (command: string, recipe: string): unknown[] =>
   ofAllReleases<Printed>('printed')
     .filter((one) => one.command === command && one.recipe === recipe && one.after === undefined)

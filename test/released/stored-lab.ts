@@ -11,14 +11,16 @@ import { commandLine } from '../fakes/cli/command-line.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 import { ofAllReleases, recordingPath, type Release } from './recordings.ts';
 
-/** A line of `labs.jsonl`. */
+/** A line of `labs.jsonl`: the networks and containers that a released version created for a lab, with their labels. */
 export interface StoredLab {
   readonly recipe: string;
   readonly networks: readonly Pick<NetworkSpec, 'name' | 'subnet' | 'internal' | 'labels'>[];
   readonly nodes: readonly Required<Pick<NodeSpec, 'name' | 'labels' | 'networks' | 'volumes'>>[];
 }
 
-/** A line of `snapshots.jsonl`. The last volume has the record. */
+/**
+ * A line of `snapshots.jsonl`: a snapshot that a released version took. The last volume holds the snapshot's record.
+ */
 export interface StoredSnapshot {
   readonly recipe: string;
   readonly volumes: readonly Pick<NodeSpec, 'name' | 'labels'>[];
@@ -32,16 +34,20 @@ export const lab = 'demo';
 /** The labs of all releases. */
 export const storedLabs = ofAllReleases<StoredLab>('labs');
 
-/** The lab of a recipe from a release, by default the newest. */
+/** Returns the recorded lab of a recipe from a release, by default the newest that has one. */
 export const labOf = (recipe: string, release?: string): StoredLab =>
   storedLabs.findLast((one) => one.recipe === recipe && one.release === (release ?? one.release)) ??
   expect.fail(`No lab of ${recipe}.`);
 
 const { signal } = new AbortController();
 
-/** Gives each test today's backend, with a fake engine and an empty state folder. @param name of the test file */
+/**
+ * Sets up a fixture for backward compatibility tests. Each test gets the current backend with a fake engine and an
+ * empty state folder, into which it can load what a release stored.
+ * @param name the name of the test file, used for its output folder
+ */
 export function useBackend(name: string) {
-  // Not a temporary folder, since a cancelled run can write its history after the test has ended.
+  // This is not a temporary folder, because a cancelled run can write its history after the test has ended.
   const folders = join(import.meta.dirname, '..', 'output', 'released-state', name);
   let workbench: Workbench | undefined;
   const client = directClient(() => (workbench ?? expect.fail('The backend has not started.')).handlers);
@@ -52,8 +58,8 @@ export function useBackend(name: string) {
     stateFolder: '',
 
     /**
-     * Starts the backend again, as after an update.
-     * @param prepare changes the state folder, which has the files of the release
+     * Restarts the backend on a release's recorded state folder, as after an update.
+     * @param prepare can modify the copied state folder before the backend starts
      */
     async restartWithState(prepare?: (folder: string) => Promise<void>, release: Release = '19e4a0b2'): Promise<void> {
       await workbench?.close();
@@ -63,18 +69,18 @@ export function useBackend(name: string) {
     },
 
     /**
-     * Puts the objects of a lab into the engine. Its nodes are stopped, so that nothing waits for their response.
-     * Returns their ids.
+     * Creates a recorded lab's networks and nodes in the engine, and returns the nodes' ids. The nodes are stopped, so
+     * that nothing waits for them to respond.
      */
     async load({ networks, nodes }: StoredLab): Promise<string[]> {
       const { engine } = backend;
       engine.imageTags.add('released');
       for (const network of networks)
         await engine.networks.create({ ...network, lab, role: network.labels[label.role] ?? '' }, signal);
-      const rest = { lab, image: 'released', needs: [], memoryMiB: 256, pids: 512, environment: {} };
+      const nodeDefaults = { lab, image: 'released', needs: [], memoryMiB: 256, pids: 512, environment: {} };
       const ids = [];
       for (const node of nodes) {
-        const id = await engine.nodes.create({ ...node, ...rest, node: node.labels[label.node] ?? '' }, signal);
+        const id = await engine.nodes.create({ ...node, ...nodeDefaults, node: node.labels[label.node] ?? '' }, signal);
         await engine.nodes.start(id);
         await engine.nodes.stop(id, 0);
         ids.push(id);
@@ -82,15 +88,15 @@ export function useBackend(name: string) {
       return ids;
     },
 
-    /** Saves nodes in the engine, under the record of a snapshot. */
+    /** Creates a snapshot of these nodes in the engine, with this text as its record. */
     async save(name: string, record: string, ids: readonly string[]): Promise<void> {
       await backend.engine.snapshots.begin({ lab, name }, record);
       for (const id of ids) await backend.engine.snapshots.save(id, { lab, name }, signal);
     },
 
-    /** What a command prints with `--json`. It must succeed. */
-    async quorate(...words: readonly string[]): Promise<unknown> {
-      const { code, error, stdout } = await commandLine(backend, ...words, '--json');
+    /** Runs a command with `--json`, expects it to succeed, and returns its parsed output. */
+    async quorate(...args: readonly string[]): Promise<unknown> {
+      const { code, error, stdout } = await commandLine(backend, ...args, '--json');
       expect({ code, error }).toEqual({ code: 0, error: null });
       return JSON.parse(stdout);
     },

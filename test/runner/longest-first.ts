@@ -1,11 +1,11 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /**
- * Files of `test/engine/` and `test/endurance/` that take more than about a minute, the longest first. Only the order
- * within a part matters, and the summary of a run lists its slowest files. The last line has unit tests, which mostly
- * wait while the linters work.
+ * The files of `test/engine/` and `test/endurance/` that take more than about a minute, longest first. Only the order
+ * among files of the same part of the test suite matters. The summary of a run lists its slowest files, which helps to
+ * update this list. The last line has unit tests that mostly wait, and so can overlap with the linters.
  */
-const longest = `
+const slowestFiles = `
   cases-ovn-pacemaker cases-patroni cases-valkey cases-ovn-raft cases-postgres cases-lxd cases-microovn
   cases-ovn-active-backup cases-etcd cases-incus cases-openattic walkthroughs kill-ovn-raft hunt
   rounds kill-microovn kill-lxd-upgrade kill-lxd kill-machines on-hosts
@@ -18,14 +18,14 @@ const longest = `
   .split(/\s+/);
 
 /**
- * Begins with the files that take longest. Vitest would begin with the biggest, and a small, long one would run alone
- * at the end.
+ * A Vitest sequencer that starts the slowest files first. By default Vitest starts with the largest files, so a small
+ * but slow one would run alone at the end.
  */
 export class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const rank = ({ moduleId }: TestSpecification) => {
-      const at = longest.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
-      return at === -1 ? longest.length : at;
+      const index = slowestFiles.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
+      return index === -1 ? slowestFiles.length : index;
     };
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
   }

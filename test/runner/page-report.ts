@@ -12,21 +12,22 @@ interface FileResult {
 }
 
 /**
- * Writes what `file-report.ts` writes for Vitest, to the file that `TEST_REPORT` names: Playwright's own JSON does not
- * have the time that hooks take, e.g. to bring up a lab.
+ * A Playwright reporter that writes the results of each test file as JSON to the file that `TEST_REPORT` names, in the
+ * same format as `file-report.ts` does for Vitest. Playwright's own JSON report omits the time that hooks take, e.g. to
+ * deploy a lab.
  */
 export default class PageReport implements Reporter {
   readonly #files = new Map<string, FileResult>();
-  readonly #begun = new Map<TestResult, number>();
+  readonly #startedAt = new Map<TestResult, number>();
   readonly #outside: { name: string; text: string }[] = [];
 
   onTestBegin(_test: TestCase, result: TestResult): void {
-    this.#begun.set(result, Date.now());
+    this.#startedAt.set(result, Date.now());
   }
 
   onTestEnd(test: TestCase, result: TestResult): void {
     const { file } = test.location;
-    const sum = this.#files.get(file) ?? {
+    const fileResult = this.#files.get(file) ?? {
       file,
       seconds: 0,
       passed: 0,
@@ -35,29 +36,29 @@ export default class PageReport implements Reporter {
       skips: [],
       failures: [],
     };
-    this.#files.set(file, sum);
-    sum.seconds += (Date.now() - (this.#begun.get(result) ?? Date.now())) / 1000;
-    // From the project down, without the file, which is told beside it.
+    this.#files.set(file, fileResult);
+    fileResult.seconds += (Date.now() - (this.#startedAt.get(result) ?? Date.now())) / 1000;
+    // The name is the title path from the project down, without the file, which the report lists separately.
     const name = test.titlePath().slice(1).toSpliced(1, 1).join(' › ');
     if (result.status === 'skipped') {
-      sum.skipped++;
-      sum.skips.push({ name, reason: test.annotations.find(({ type }) => type === 'skip')?.description ?? '' });
-    } else if (test.outcome() === 'expected') sum.passed++;
+      fileResult.skipped++;
+      fileResult.skips.push({ name, reason: test.annotations.find(({ type }) => type === 'skip')?.description ?? '' });
+    } else if (test.outcome() === 'expected') fileResult.passed++;
     else {
-      sum.failed++;
-      sum.failures.push({ name, text: textOf(result.errors) });
+      fileResult.failed++;
+      fileResult.failures.push({ name, text: formatErrors(result.errors) });
     }
   }
 
   onError(error: TestError): void {
-    this.#outside.push({ name: 'outside the tests', text: textOf([error]) });
+    this.#outside.push({ name: 'outside the tests', text: formatErrors([error]) });
   }
 
   onEnd(): void {
-    const to = process.env['TEST_REPORT'] ?? '';
-    writeFileSync(to, JSON.stringify({ files: [...this.#files.values()], outside: this.#outside }));
+    const reportPath = process.env['TEST_REPORT'] ?? '';
+    writeFileSync(reportPath, JSON.stringify({ files: [...this.#files.values()], outside: this.#outside }));
   }
 }
 
-const textOf = (errors: readonly TestError[]) =>
+const formatErrors = (errors: readonly TestError[]) =>
   errors.map(({ message, value }) => message ?? value ?? '').join('\n\n');

@@ -1,17 +1,26 @@
 import { hash } from 'node:crypto';
 
-/** `npm run test:long` sets it, in order to run a sample of the cases that repeat each other. */
+/**
+ * The seed that `npm run test:long` sets in order to run only a sample of the tests that are variants of each other. If
+ * it is undefined, all tests run.
+ */
 export const sampleSeed = process.env['TEST_SEED'];
 
-/** The choices in an order that only depends on the seed and on their names. */
-export function shuffled<T>(choices: readonly T[], seed: string, nameOf: (choice: T) => string = String): readonly T[] {
-  const keyed = choices.map((choice) => ({ choice, key: hash('sha256', `${seed} ${nameOf(choice)}`) }));
+/** Shuffles the choices deterministically: the order depends only on the seed and on their names. */
+export function shuffled<T>(
+  choices: readonly T[],
+  seed: string,
+  getName: (choice: T) => string = String,
+): readonly T[] {
+  const keyed = choices.map((choice) => ({ choice, key: hash('sha256', `${seed} ${getName(choice)}`) }));
   return keyed.toSorted((a, b) => (a.key < b.key ? -1 : 1)).map(({ choice }) => choice);
 }
 
-/** All choices, or in a sample one of them. Files that ask about the same topic get the same one. */
-export const sampled = <T>(topic: string, choices: readonly T[], nameOf?: (choice: T) => string): readonly T[] =>
-  sampleSeed === undefined ? choices : shuffled(choices, `${sampleSeed} ${topic}`, nameOf).slice(0, 1);
+/**
+ * Returns all choices, or only one of them in a sampled run. Test files that pass the same `topic` get the same choice.
+ */
+export const sampled = <T>(topic: string, choices: readonly T[], getName?: (choice: T) => string): readonly T[] =>
+  sampleSeed === undefined ? choices : shuffled(choices, `${sampleSeed} ${topic}`, getName).slice(0, 1);
 
-/** True, or in a sample true for one of so many topics. */
+/** Returns true in a full run. In a sampled run, returns true for about one in `count` topics. */
 export const isOneIn = (count: number, topic: string): boolean => sampled(topic, [...Array(count).keys()]).includes(0);

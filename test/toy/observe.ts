@@ -3,6 +3,7 @@ import { observeNodes } from '../../electron/core/observers/observe-nodes.ts';
 import { observedBy, type Seen } from '../../electron/core/observers/poll-nodes.ts';
 import { raftWords, replicaWith, type DatabaseInfo, type Replica } from '../../shared/model/database.ts';
 
+/** The only database of the toy product, a minimal recipe that exists for tests. */
 export const database: DatabaseInfo = {
   id: 'keys',
   title: 'Toy keys',
@@ -11,23 +12,26 @@ export const database: DatabaseInfo = {
   traits: { decides: 'majority', label: 'gossip', words: raftWords },
 };
 
-/** Asks each server for its leader. */
+/**
+ * The toy product's observer. It polls each node's `toyd` server every 250 ms for the name of its leader, and reports
+ * one replica per node.
+ */
 export const observeToy = observeNodes({
   service: 'toyd',
   every: 250,
   probe: ({ node, sockets }) =>
     askSocket(sockets, { node, socket: 'tcp:127.0.0.1:7000', line: 'leader', timeout: 2000 }),
-  view: (nodes) => ({ databases: [{ ...database, electionTimer: null, replicas: nodes.map(replicaOf) }] }),
+  view: (nodes) => ({ databases: [{ ...database, electionTimer: null, replicas: nodes.map(buildReplica) }] }),
 });
 
-function replicaOf(seen: Seen<string>): Replica {
-  const { name, state, answers, report, detached } = seen;
+function buildReplica(observation: Seen<string>): Replica {
+  const { name, state, answers, report, detached } = observation;
   const leads = report === name;
-  const away = state === 'paused' ? 'frozen' : state === 'running' ? 'unknown' : 'gone';
+  const unresponsiveKind = state === 'paused' ? 'frozen' : state === 'running' ? 'unknown' : 'gone';
   return replicaWith({
-    ...observedBy('toyd', seen),
+    ...observedBy('toyd', observation),
     node: name,
-    kind: answers ? (leads ? 'leader' : 'voter') : away,
+    kind: answers ? (leads ? 'leader' : 'voter') : unresponsiveKind,
     votes: true,
     ...(report === null ? {} : { leads, role: leads ? 'leader' : 'follower' }),
     leader: report === 'none' ? null : report,

@@ -3,25 +3,28 @@ import { placeOf } from '../../electron/core/recipes/lab-objects.ts';
 import { bySeries, clientTimeouts, type ClientNode, type TestClient } from '../../electron/core/recipes/test-client.ts';
 import { LabError } from '../../shared/errors.ts';
 
-/** Knows all servers. A write is the key `SERIES/N`. */
+/**
+ * Creates the toy product's canary client, which trials use to write and read back numbered records. It knows the
+ * addresses of all servers, and stores write N of a series as the key `SERIES/N`.
+ */
 export function toyClient({ node: from, nodes, subnets, sockets }: ClientNode): TestClient {
   return {
     remotes: nodes.map((node) => ({ node, address: `tcp:${placeOf(node, subnets).address['mgmt']}:7000` })),
     connect: ({ address }, events) => {
-      const ask = async (line: string) => {
-        const question = { node: from, socket: `peer:${address}`, line, timeout: clientTimeouts.request };
-        const answer = await askSocket(sockets, question);
-        if (answer === 'not the leader') throw new LabError('source/unreadable', answer);
-        return answer;
+      const query = async (line: string) => {
+        const request = { node: from, socket: `peer:${address}`, line, timeout: clientTimeouts.request };
+        const response = await askSocket(sockets, request);
+        if (response === 'not the leader') throw new LabError('source/unreadable', response);
+        return response;
       };
-      const keys = async () => (await ask('keys')).split(' ').slice(1);
-      ask('leader').then(() => events.serves('standalone'), events.ended);
+      const keys = async () => (await query('keys')).split(' ').slice(1);
+      query('leader').then(() => events.serves('standalone'), events.ended);
       return {
-        mark: async (series) => void (await ask(`put ${series}/mark`)),
-        write: async (series, n) => (await ask(`put ${series}/${n} ${series}/mark`)) === 'ok',
+        mark: async (series) => void (await query(`put ${series}/mark`)),
+        write: async (series, n) => (await query(`put ${series}/${n} ${series}/mark`)) === 'ok',
         read: async (series, n) => (await keys()).includes(`${series}/${n}`),
         list: async () => bySeries((await keys()).map((key) => [key.split('/')[0] ?? '', key.split('/')[1]])),
-        cleanUp: async (all) => void (await ask(`drop ${all.map((series) => `${series}/`).join(' ')}`)),
+        cleanUp: async (seriesIds) => void (await query(`drop ${seriesIds.map((series) => `${series}/`).join(' ')}`)),
         close: () => {},
       };
     },

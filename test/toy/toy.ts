@@ -23,13 +23,17 @@ function deploy({ request, subnets, image, found }: Lab): readonly Step[] {
       id: 'leader',
       title: 'Wait for a leader',
       timeout: 30_000,
-      unmet: ({ databases: [seen] }) => (seen === undefined ? 'no response yet' : missingLeader(seen)),
+      unmet: ({ databases: [databaseView] }) =>
+        databaseView === undefined ? 'no response yet' : missingLeader(databaseView),
       script: [],
     },
   ];
 }
 
-/** The smallest product: a replicated set of keys. No file outside this folder knows it, apart from its test. */
+/**
+ * The recipe of a minimal product, a replicated set of keys. Only its test refers to it from outside this folder, which
+ * shows that a product needs no changes to generic code.
+ */
 export const toy = defineRecipe({
   info: {
     kind: 'toy',

@@ -2,16 +2,19 @@ import { shuffled } from '../runner/sample.ts';
 import { caseIdsOf, siblingsOf, subjectNames } from './subjects.ts';
 
 /**
- * Cases that run on one recipe of all. The engine carries out these operations in the same way for every product, and
- * each product's troubles already test its verdict against kills.
+ * Returns whether a case needs to run on only one of all the recipes. The engine carries out these operations in the
+ * same way for every product, and each product's troubles already test its verdict against kills.
  */
 const isGeneric = (id: string) => /^(verdict\/|lab\/|operations\/(disk-|power$))/.test(id);
 
-/** The cases whose ids begin with one of these are variants of each other. */
+/** Cases whose ids begin with the same one of these prefixes are variants of each other. */
 const variantPrefixes = ['verdict/', 'operations/recover-'];
 
-/** The name under which the cases that repeat each other are drawn, and the recipes that take part in the draw. */
-function drawOf(recipe: string, id: string) {
+/**
+ * Returns the group of equivalent cases that a case belongs to: the `topic` that seeds the random choice, the `recipes`
+ * to choose from, and `repeats`, which tests whether another case id is in the group.
+ */
+function getSampleGroup(recipe: string, id: string) {
   const prefix = variantPrefixes.find((one) => id.startsWith(one));
   return {
     topic: (prefix ?? id).replace('troubles/', ''),
@@ -20,9 +23,12 @@ function drawOf(recipe: string, id: string) {
   };
 }
 
-/** Whether `npm run test:long` runs a case with this seed. Of the cases that repeat each other, it runs exactly one. */
+/**
+ * Returns whether `npm run test:long` runs this case of `quorate recipe test` with this seed. From each group of
+ * equivalent cases, it runs exactly one case on one recipe.
+ */
 export function isInSample(recipe: string, id: string, seed: string): boolean {
-  const { topic, recipes, repeats } = drawOf(recipe, id);
+  const { topic, recipes, repeats } = getSampleGroup(recipe, id);
   const candidates = recipes.filter((name) => caseIdsOf(name).some(repeats));
   const [chosenRecipe] = shuffled(candidates, `${seed} ${topic}`);
   return chosenRecipe === recipe && shuffled(caseIdsOf(recipe).filter(repeats), `${seed} ${recipe}`)[0] === id;

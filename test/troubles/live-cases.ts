@@ -17,9 +17,16 @@ import { recordMoment } from './recorder.ts';
 import { hasRecording, writeRecording, type RecordedMoment } from './recording.ts';
 import { caseIdsOf, recipesSharing, subjectNamed, type RecipeSubject } from './subjects.ts';
 
+/**
+ * The Vitest options of a case: a timeout of 20 minutes, and the tag that lets a resumed run skip it once it has
+ * passed.
+ */
 export const caseOptions = { timeout: 1_200_000, tags: ['independent'] };
 
-/** Runs the cases of `quorate recipe test` in this process. A lab that a case leaves intact serves the next one. */
+/**
+ * Sets up a real backend for a test file, and returns a function that runs one case of `quorate recipe test` in this
+ * process and returns its result and recorded moments. A lab that a case leaves intact is reused by the next case.
+ */
 export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
   const { signal } = new AbortController();
   setMaxListeners(Infinity, signal);
@@ -48,62 +55,69 @@ export function useCaseRunner({ recipe, tested, file }: RecipeSubject) {
   }, 300_000);
   afterAll(() => void vi.unstubAllEnvs());
 
-  return async (one: Case, { skipsSlowKills = false, usesUpLab = false } = {}) => {
+  return async (testCase: Case, { skipsSlowKills = false, usesUpLab = false } = {}) => {
     const moments: RecordedMoment[] = [];
     const witness = (moment: Moment) => void moments.push(recordMoment(moment));
     const context = { recipe: tested, bench, quick: false, tried, skipsSlowKills, witness, note: () => undefined };
-    const { ended, error } = await runCase(one, context, signal);
+    const { ended, error } = await runCase(testCase, context, signal);
     if (usesUpLab || ended.result === 'failed' || error !== undefined) await bench.discard();
     if (error !== undefined) throw error;
     return { ended, moments };
   };
 }
 
-/** Fails with the report of `quorate recipe test`. */
+/** Fails the test with the report of `quorate recipe test` if the case failed. */
 export function expectNoFailure(ended: CaseResult): void {
   const report = caseLines(ended).join('\n');
-  // Vitest only prints failures at the end, which can be hours away.
+  // Print the report at once: Vitest only prints failures at the end of the run, which can be hours away.
   if (ended.result === 'failed' || ended.result === 'warning') console.info(report);
   if (ended.result === 'failed') expect.fail(report);
 }
 
 /**
- * `npm run record` sets it. `all` renews the recording of each trouble, and `missing` only runs those that have none.
+ * The recording mode that `npm run record` sets. `all` renews the recording of each trouble, and `missing` only runs
+ * the troubles that have none.
  */
 const recordMode = process.env['RECORD'];
 
-/** The sibling whose folder has the recording of a trouble. */
-const recordedOn = (name: string, trouble: string) =>
+/**
+ * Finds the recipe, among this one and its siblings (recipes of the same product), that has a recording of the trouble.
+ */
+const findRecordedSibling = (name: string, trouble: string) =>
   recipesSharing(name, trouble).find((recipe) => hasRecording(recipe, trouble));
 
-const troubleOf = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
+const parseTroubleName = (id: string) => /^troubles\/(.*)/.exec(id)?.[1];
 
-function isChosen(name: string, id: string): boolean {
+function shouldRunCase(name: string, id: string): boolean {
   if (recordMode === undefined) return sampleSeed === undefined || isInSample(name, id, sampleSeed);
-  const trouble = troubleOf(id);
+  const trouble = parseTroubleName(id);
   if (trouble === undefined) return false;
-  const recorded = recordedOn(name, trouble);
-  // Any fixed seed will do: it only has to give a common trouble to one sibling.
+  const recorded = findRecordedSibling(name, trouble);
+  // Any fixed seed will do: it only has to assign a trouble that siblings share to exactly one of them.
   return recorded === undefined ? isInSample(name, id, '1') : recordMode === 'all' && recorded === name;
 }
 
 /**
- * Defines a test for each case of `quorate recipe test`. A trouble that passes is recorded, unless it has a recording.
+ * Defines a test for each selected case of `quorate recipe test` on the recipe `name`. A trouble that passes is
+ * recorded if it has no recording, or if `RECORD` is `all`.
  */
 export function testCasesOf(name: string): void {
   const subject = subjectNamed(name);
   const run = useCaseRunner(subject);
-  if (!caseIdsOf(name).some((id) => isChosen(name, id))) test.skip(`${name} has all its recordings`);
+  if (!caseIdsOf(name).some((id) => shouldRunCase(name, id))) test.skip(`${name} has all its recordings`);
   for (const { cases, usesUpLab = false } of subject.series) {
-    const chosen = cases.filter(({ id }) => isChosen(name, id));
-    for (const one of chosen)
-      test(`${name} ${one.id}`, caseOptions, async ({ skip }) => {
-        const skipsSlowKills = !isOneIn(16, one.id);
-        const { ended, moments } = await run(one, { skipsSlowKills, usesUpLab: usesUpLab && one === chosen.at(-1) });
+    const chosen = cases.filter(({ id }) => shouldRunCase(name, id));
+    for (const testCase of chosen)
+      test(`${name} ${testCase.id}`, caseOptions, async ({ skip }) => {
+        const skipsSlowKills = !isOneIn(16, testCase.id);
+        const { ended, moments } = await run(testCase, {
+          skipsSlowKills,
+          usesUpLab: usesUpLab && testCase === chosen.at(-1),
+        });
         expectNoFailure(ended);
         skip(ended.result === 'skipped', ended.checks[0]?.happened ?? 'it does not apply');
-        const trouble = troubleOf(one.id);
-        if (trouble !== undefined && (recordMode === 'all' || recordedOn(name, trouble) === undefined))
+        const trouble = parseTroubleName(testCase.id);
+        if (trouble !== undefined && (recordMode === 'all' || findRecordedSibling(name, trouble) === undefined))
           writeRecording(name, trouble, moments);
       });
   }

@@ -4,32 +4,39 @@ import type { Moment, WriteWindow } from '../../electron/features/trials/recipe-
 import type { LabView } from '../../shared/model/lab.ts';
 import { recordedNow, type RecordedMoment, type RecordedWrites } from './recording.ts';
 
-/** Copies of a view keep its list of nodes. */
+/**
+ * The inputs from which each lab view was computed. The key is the view's `nodes` array, because shallow copies of a
+ * view share it.
+ */
 const sources = new WeakMap<LabView['nodes'], ViewSources>();
 viewChannel.subscribe((message) => sources.set((message as ViewSources).view.nodes, message as ViewSources));
 
-/** Replaces the view of a moment by what it was made from, without what differs in every lab. */
+/**
+ * Converts a moment (a checkpoint of a trouble's test) into its recorded form. The view is replaced by the engine
+ * listing and observations that it was computed from, so that a replay can compute it again. Ids, names, subnets and
+ * times, which differ in every lab, are normalised.
+ */
 export function recordMoment({ view, ...moment }: Moment): RecordedMoment {
   const { found, observations } = sources.get(view.nodes) ?? {};
   if (found === undefined || observations == null) throw new Error(`The view "${moment.is}" was not observed here.`);
-  const labelsOf = (all: Readonly<Record<string, string>>) => ({
-    [label.role]: all[label.role],
-    [label.addresses]: all[label.addresses],
+  const pickLabels = (labels: Readonly<Record<string, string>>) => ({
+    [label.role]: labels[label.role],
+    [label.addresses]: labels[label.addresses],
   });
-  const shortened = { place: undefined, macs: undefined };
+  const omittedFields = { place: undefined, macs: undefined };
   const observed = {
     request: { ...view.request, recipeVersion: undefined },
     nodes: found.nodes.map((node) => ({
       ...node,
-      ...shortened,
+      ...omittedFields,
       id: node.node,
       createdAt: 0,
       since: null,
-      labels: labelsOf(node.labels),
+      labels: pickLabels(node.labels),
     })),
-    networks: found.networks.map((one) => ({ ...one, ...shortened, id: one.name, labels: labelsOf(one.labels) })),
+    networks: found.networks.map((one) => ({ ...one, ...omittedFields, id: one.name, labels: pickLabels(one.labels) })),
     ...observations,
-    // Only the canvas shows these.
+    // Omit these, because only the canvas shows them.
     network: undefined,
     logical: undefined,
     entities: undefined,
@@ -50,11 +57,14 @@ function recordWrites({ history, since, now, lastFailure }: WriteWindow): Record
   };
 }
 
-/** These change with every write, and only the inspector shows them. */
+/** Replica fields that are not recorded: they change with every write, and only the inspector shows them. */
 const replicaDetails = ['log', 'connections', 'notCommitted', 'notApplied', 'facts'];
 
 const dayMs = 86_400_000;
 
+/**
+ * Creates a JSON replacer that omits `replicaDetails`, converts maps and sets, and makes timestamps relative to `now`.
+ */
 const jsonReplacer = (now: number) =>
   function (this: { answers?: unknown }, key: string, value: unknown): unknown {
     if ('serverId' in this && replicaDetails.includes(key)) return undefined;
@@ -65,9 +75,10 @@ const jsonReplacer = (now: number) =>
     return key === 'observedAt' && this.answers === true ? recordedNow : Math.round((value - now) / 1000) * 1000;
   };
 
+/** Replaces the lab's name by `lab`, and its subnets by `198.18.N.`. */
 function withNeutralNames(text: string, { name, networks }: LabView): string {
   return networks.reduce(
-    (renamed, { subnet }, at) => renamed.replaceAll(subnet.replace(/\d+\/\d+$/, ''), `198.18.${at}.`),
+    (renamed, { subnet }, index) => renamed.replaceAll(subnet.replace(/\d+\/\d+$/, ''), `198.18.${index}.`),
     text.replaceAll(name, 'lab'),
   );
 }

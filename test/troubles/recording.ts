@@ -8,7 +8,8 @@ import type { Moment } from '../../electron/features/trials/recipe-test/moment.t
 import type { LabRequest } from '../../shared/model/request.ts';
 import { withStableIds } from './stable-ids.ts';
 
-// `test/fixtures/recordings/README.md` describes the format.
+// A recording stores what was observed at each checkpoint (moment) of a trouble, so that tests can replay it without an
+// engine. `test/fixtures/recordings/README.md` describes the format.
 
 export const recordingsFolder = join(import.meta.dirname, '..', 'fixtures', 'recordings');
 
@@ -22,7 +23,10 @@ export type Observed = Pick<Found, 'nodes' | 'networks'> & { readonly request: L
   readonly [K in keyof Observations]: AsJson<Observations[K]>;
 };
 
-/** The last writes of a client, each as `SENT ENDED RESULT`. */
+/**
+ * The last writes of a client. Each entry of `history` is `SENT ENDED RESULT`, with times in milliseconds relative to
+ * the moment.
+ */
 export interface RecordedWrites {
   readonly since: number;
   readonly pace: number;
@@ -38,37 +42,44 @@ export type RecordedMoment = WithoutView<Moment> & { readonly observed: Observed
 
 type Changes = Record<string, unknown>;
 
-const pathOf = (recipe: string, name: string) => join(recordingsFolder, recipe, `${name}.yaml`);
-const read = (recipe: string, name: string): unknown => parse(readFileSync(pathOf(recipe, name), 'utf8'));
+const recordingFile = (recipe: string, name: string) => join(recordingsFolder, recipe, `${name}.yaml`);
+const read = (recipe: string, name: string): unknown => parse(readFileSync(recordingFile(recipe, name), 'utf8'));
 
-export const hasRecording = (recipe: string, trouble: string): boolean => existsSync(pathOf(recipe, trouble));
+export const hasRecording = (recipe: string, trouble: string): boolean => existsSync(recordingFile(recipe, trouble));
 
 const bases = new Map<string, Observed>();
 
-function baseOf(recipe: string): Observed {
+function readBase(recipe: string): Observed {
   const base = bases.get(recipe) ?? (read(recipe, '_base') as Observed);
   bases.set(recipe, base);
   return base;
 }
 
-/** @throws an error that names the file, if it or its base is damaged */
+/**
+ * Reads a trouble's recording, and reconstructs each moment by applying its JSON Patch to the previous one, starting
+ * from the recipe's `_base.yaml`.
+ * @throws an error that names the file, if it or its base is damaged
+ */
 export function readRecording(recipe: string, trouble: string): readonly RecordedMoment[] {
   try {
     return readMoments(recipe, trouble);
   } catch (error) {
     const [cause] = String(error).split('\n');
-    throw new Error(`${pathOf(recipe, trouble)} or its _base.yaml cannot be read: ${cause}\n${howToRenew(recipe)}`, {
-      cause: error,
-    });
+    throw new Error(
+      `${recordingFile(recipe, trouble)} or its _base.yaml cannot be read: ${cause}\n${howToRenew(recipe)}`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 
-/** The advice for a recording that is damaged or incomplete. */
+/** Returns the advice for a recording that is damaged or incomplete. */
 export const howToRenew = (recipe: string): string =>
   `Restore it from git, or delete it and run \`npm run record -- --missing ${recipe}\`.`;
 
 function readMoments(recipe: string, trouble: string): readonly RecordedMoment[] {
-  let observed = baseOf(recipe);
+  let observed = readBase(recipe);
   return (read(recipe, trouble) as (WithoutView<Moment> & { changes: Changes })[]).map(({ changes, ...moment }) => {
     const operations = Object.entries(changes).map(([key, value]) => {
       const [op, path] = key.split(/ (.*)/);
@@ -79,15 +90,19 @@ function readMoments(recipe: string, trouble: string): readonly RecordedMoment[]
   });
 }
 
+/**
+ * Writes a trouble's recording, with each moment as a JSON Patch against the previous one. If the recipe has no
+ * `_base.yaml`, the first moment becomes its base.
+ */
 export function writeRecording(recipe: string, trouble: string, witnessed: readonly RecordedMoment[]): void {
   const moments = withStableIds(witnessed);
-  if (!hasRecording(recipe, '_base')) write(pathOf(recipe, '_base'), moments[0]?.observed);
-  const entries = moments.map(({ observed, ...moment }, at) => {
-    const operations = jsonPatch.compare(moments[at - 1]?.observed ?? baseOf(recipe), observed);
+  if (!hasRecording(recipe, '_base')) write(recordingFile(recipe, '_base'), moments[0]?.observed);
+  const entries = moments.map(({ observed, ...moment }, index) => {
+    const operations = jsonPatch.compare(moments[index - 1]?.observed ?? readBase(recipe), observed);
     const changes = operations.map((one) => [`${one.op} ${one.path}`, 'value' in one ? (one.value as unknown) : null]);
     return { ...moment, changes: Object.fromEntries(changes) as Changes };
   });
-  write(pathOf(recipe, trouble), entries);
+  write(recordingFile(recipe, trouble), entries);
 }
 
 function write(path: string, content: unknown): void {

@@ -11,17 +11,19 @@ import type { LabView } from '../../shared/model/lab.ts';
 import { FakeEngine } from '../fakes/engines/fake-engine.ts';
 import { recordedNow, type Observed, type RecordedWrites } from './recording.ts';
 
-const mapOf = <T>(entries: Record<string, T> = {}) => new Map(Object.entries(entries));
+const toMap = <T>(entries: Record<string, T> = {}) => new Map(Object.entries(entries));
 
-/** The view that today's backend makes of recorded observations. */
-export function replayView(recipe: Recipe, { request, nodes, networks, ...rest }: Observed): LabView {
+/**
+ * Replays recorded observations through the current backend's `LabWatch`, and returns the lab view that it computes.
+ */
+export function replayView(recipe: Recipe, { request, nodes, networks, ...recorded }: Observed): LabView {
   const observations: Observations = {
-    ...rest,
-    services: mapOf(rest.services),
-    answers: mapOf(rest.answers),
-    versions: mapOf(rest.versions),
-    disks: mapOf(rest.disks),
-    unfinished: new Set(rest.unfinished),
+    ...recorded,
+    services: toMap(recorded.services),
+    answers: toMap(recorded.answers),
+    versions: toMap(recorded.versions),
+    disks: toMap(recorded.disks),
+    unfinished: new Set(recorded.unfinished),
   };
   const ignore = () => undefined;
   const observer: Observer = { nodes: ignore, current: () => observations, settled: () => true, close: ignore };
@@ -51,6 +53,7 @@ export function replayView(recipe: Recipe, { request, nodes, networks, ...rest }
   return view;
 }
 
+/** Rebuilds a client's write history from its recorded `SENT ENDED RESULT` lines. */
 export function replayWrites({ history: lines, pace, ...rest }: RecordedWrites): WriteWindow {
   const history = new History(pace);
   for (const [n, line] of lines.entries()) {

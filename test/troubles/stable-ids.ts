@@ -1,37 +1,40 @@
 import type { RecordedMoment } from './recording.ts';
 
-/** Shorter ids are counters, such as dqlite's, which are the same in every lab. */
-const shortestRandomId = 4;
+/** The minimum length of a random id. Shorter ids are counters, such as dqlite's, which are the same in every lab. */
+const minRandomIdLength = 4;
 
-/** A name for each random id of a server or a cluster. A second id for the same thing gets a number. */
-function namesOfIds(moments: readonly RecordedMoment[]): ReadonlyMap<string, string> {
+/**
+ * Maps each random server or cluster id to a stable name, such as `nb-on-node-1`. A further id for the same server or
+ * cluster gets a numeric suffix.
+ */
+function assignStableNames(moments: readonly RecordedMoment[]): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
   const counts = new Map<string, number>();
-  const give = (id: string | null, name: string) => {
-    if (id === null || id.length < shortestRandomId || names.has(id) || id.startsWith('node-')) return;
+  const assignName = (id: string | null, name: string) => {
+    if (id === null || id.length < minRandomIdLength || names.has(id) || id.startsWith('node-')) return;
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
     names.set(id, count === 1 ? name : `${name}-${count}`);
   };
   for (const { id, replicas } of moments.flatMap(({ observed }) => observed.databases)) {
-    for (const { clusterId } of replicas) give(clusterId, `${id}-cluster`);
-    for (const { serverId, node } of replicas) give(serverId, `${id}-on-${node}`);
-    for (const server of replicas.flatMap(({ servers }) => servers)) give(server.id, `${id}-on-${server.node}`);
+    for (const { clusterId } of replicas) assignName(clusterId, `${id}-cluster`);
+    for (const { serverId, node } of replicas) assignName(serverId, `${id}-on-${node}`);
+    for (const server of replicas.flatMap(({ servers }) => servers)) assignName(server.id, `${id}-on-${server.node}`);
   }
   return names;
 }
 
 /**
- * Replaces the random ids by names, and sorts what products list by id, so that a renewed recording only differs in
- * what happened.
+ * Replaces the random ids in recorded moments by stable names, and sorts the lists of servers and peers, so that a
+ * renewed recording only differs where the behaviour does.
  */
 export function withStableIds(moments: readonly RecordedMoment[]): readonly RecordedMoment[] {
-  const names = namesOfIds(moments);
-  const idOf = (entry: string | { id: string }) => (typeof entry === 'string' ? entry : entry.id);
+  const names = assignStableNames(moments);
+  const getId = (entry: string | { id: string }) => (typeof entry === 'string' ? entry : entry.id);
   const isListOfIds = (key: string, value: unknown): value is (string | { id: string })[] =>
     ['servers', 'peers'].includes(key) && Array.isArray(value);
   return JSON.parse(JSON.stringify(moments), (key, value: unknown) => {
     if (typeof value === 'string') return names.get(value) ?? value;
-    return isListOfIds(key, value) ? value.toSorted((a, b) => idOf(a).localeCompare(idOf(b))) : value;
+    return isListOfIds(key, value) ? value.toSorted((a, b) => getId(a).localeCompare(getId(b))) : value;
   }) as RecordedMoment[];
 }

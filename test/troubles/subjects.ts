@@ -3,7 +3,7 @@ import type { Recipe } from '../../electron/core/recipes/recipe.ts';
 import { planBuiltIn, planTest, type Series } from '../../electron/features/trials/recipe-test/plan.ts';
 import { quorateRecipes } from '../fakes/quorate-recipes.ts';
 
-/** A built-in or shipped recipe, with its troubles. */
+/** A built-in or shipped recipe as the subject of `quorate recipe test`, with its troubles and test cases. */
 export interface RecipeSubject extends Subject {
   readonly recipe: Recipe;
   /** All cases of `quorate recipe test`. */
@@ -11,9 +11,9 @@ export interface RecipeSubject extends Subject {
 }
 
 function planAllCases(recipe: Recipe, { tested, file, troubles }: Subject): readonly Series[] {
-  const all = { only: [], quick: false };
+  const noFilter = { only: [], quick: false };
   const { basics, series } =
-    file === null ? planBuiltIn(tested, recipe, troubles, all) : planTest(file, (_, line) => line, all);
+    file === null ? planBuiltIn(tested, recipe, troubles, noFilter) : planTest(file, (_, line) => line, noFilter);
   return [{ cases: basics }, ...series];
 }
 
@@ -26,8 +26,10 @@ const subjects = new Map(
   }),
 );
 
+/** The names of the built-in and shipped recipes that can be tested. */
 export const subjectNames: readonly string[] = [...subjects.keys()];
 
+/** Returns the test subject for the recipe with this name. Throws if there is none. */
 export function subjectNamed(name: string): RecipeSubject {
   const subject = subjects.get(name);
   if (subject === undefined) throw new Error(`There is no recipe ${name} with troubles.`);
@@ -40,14 +42,14 @@ const families = [
   ['postgres', 'openattic'],
 ];
 
-/** The recipes that run the same product with the same observer, including this one. */
+/** Lists a recipe's siblings: the recipes that run the same product with the same observer, including itself. */
 export const siblingsOf = (name: string): readonly string[] =>
   families.find((family) => family.includes(name)) ?? [name];
 
-/** Those of the siblings that have a trouble. */
+/** Lists the siblings of a recipe, including itself, that define this trouble. */
 export const recipesSharing = (name: string, trouble: string): readonly string[] =>
   siblingsOf(name).filter((sibling) => subjectNamed(sibling).troubles.some((one) => one.name === trouble));
 
-/** The ids of a recipe's cases, e.g. `troubles/disk-full` or `operations/upgrade`. */
+/** Lists the ids of a recipe's cases, e.g. `troubles/disk-full` or `operations/upgrade`. */
 export const caseIdsOf = (name: string): readonly string[] =>
   subjectNamed(name).series.flatMap(({ cases }) => cases.map(({ id }) => id));

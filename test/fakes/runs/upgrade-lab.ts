@@ -17,7 +17,7 @@ import type { RecipeAction } from '../../../electron/core/recipes/recipe.ts';
 import { Runs } from '../../../electron/core/runs/runs.ts';
 
 const info: ActionInfo = { id: 'upgrade', title: 'Upgrade', help: '', group: '', on: 'node', parameters: [] };
-const file = '/data/kept';
+const dataFilePath = '/data/kept';
 
 /** Returns the kind of a node that runs this image and has its data in a volume. */
 export const kindOf = (image: string): NodeKind => ({
@@ -119,7 +119,7 @@ export class UpgradeLab {
     const lab = new UpgradeLab();
     await lab.done(lab.runs.deploy({ recipe: 'toy', name: 'a', then: [{ do: 'note' }] }));
     for (const { id } of (await lab.engine.list('a')).nodes)
-      await lab.engine.copyInto(id, [{ path: file, content: Buffer.from('yes'), mode: 0o600 }]);
+      await lab.engine.copyInto(id, [{ path: dataFilePath, content: Buffer.from('yes'), mode: 0o600 }]);
     return lab;
   }
 
@@ -149,7 +149,7 @@ export class UpgradeLab {
 
   /** Reads the file in a node's data volume. Returns undefined if it is missing. */
   async data(node: string): Promise<string | undefined> {
-    const content = await this.engine.copyFrom(await this.#id(node), file);
+    const content = await this.engine.copyFrom(await this.#id(node), dataFilePath);
     return content === null ? undefined : Buffer.from(content).toString();
   }
 

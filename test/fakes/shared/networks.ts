@@ -8,7 +8,7 @@ import type {
 } from '../../../shared/network/network.ts';
 
 /**
- * A responsive database source. This file builds OVN logical networks for tests, in the form that the backend sends.
+ * Builders of OVN logical networks for tests, in the form that the backend sends.
  * The id of each row is its kind followed by its name.
  */
 

@@ -26,21 +26,22 @@ import { Walkthroughs } from '../../../electron/features/walkthroughs/walkthroug
 import { DirectChanges } from '../../../electron/core/runs/history/direct-changes.ts';
 
 const memberFile = '/member';
-const silent = { source: '', observedAt: null, answers: false };
+const unresponsive = { source: '', observedAt: null, answers: false };
 
 /**
- * A whole backend with a fake engine and a toy product: `join` makes a node a member, `leave` ends that, `token` prints
- * a secret, and `no` fails. Membership is a file in the node, so that snapshots save it.
+ * A fixture for tests of walkthroughs: a complete backend with a fake engine and a toy product. The product has four
+ * commands: `join` makes a node a member, `leave` removes it, `token` prints a secret, and `no` fails. Membership is
+ * stored as a file in the node, so that snapshots save it.
  */
 export class ToyLab {
   readonly engine = new FakeEngine();
-  /** Commands of walkthroughs that ran, e.g. `node-1: join`. */
+  /** The log of commands that walkthroughs ran, e.g. `node-1: join`. */
   readonly typed: string[] = [];
-  /** What the shells of all terminals have. */
+  /** The shell variables that the walkthrough has shared with all terminals. */
   variables: ReadonlyMap<string, string> = new Map();
   readonly client: Pick<Client, 'call' | 'subscribe'>;
   walkthroughs: Walkthroughs;
-  /** Ends the walkthroughs and opens them again from what is stored, as a restart of Quorate does. */
+  /** Closes the walkthroughs and reopens them from the stored state, as a restart of Quorate does. */
   readonly restart: () => Promise<void>;
   readonly progress: ProgressStore;
   readonly recipes: ReadonlyMap<string, Recipe>;
@@ -53,7 +54,7 @@ export class ToyLab {
       const line = exec.command[0] === 'bash' ? (exec.command.at(-1) ?? '') : null;
       if (line === null) return answering(() => ({}))(exec);
       this.typed.push(`${exec.node.node}: ${line}`);
-      return this.#answer(line, exec.node);
+      return this.#runToyCommand(line, exec.node);
     };
     this.recipes = new Map([['toy', { ...toyRecipe, observe: (context) => new ToyObserver(context, engine) }]]);
     const { recipes } = this;
@@ -115,8 +116,8 @@ export class ToyLab {
     return new ToyLab(await mkdtemp(join(tmpdir(), 'quorate-walkthroughs-')));
   }
 
-  /** Waits for a view of a lab's walkthrough. Fails with the last one after 5 s. */
-  seen(lab: string, wanted: (view: WalkthroughView) => boolean): Promise<WalkthroughView> {
+  /** Waits for a view of a lab's walkthrough that satisfies `predicate`. Rejects after 5 s, quoting the last view. */
+  seen(lab: string, predicate: (view: WalkthroughView) => boolean): Promise<WalkthroughView> {
     return new Promise((resolve, reject) => {
       let last: WalkthroughView | null = null;
       const finish = (act: () => void) => {
@@ -127,17 +128,19 @@ export class ToyLab {
       const timer = setTimeout(() => finish(() => reject(new Error(`Last seen: ${JSON.stringify(last)}`))), 5000);
       const unwatch = this.client.subscribe('walkthrough', { lab }, (view) => {
         last = view;
-        if (view !== null && wanted(view)) finish(() => resolve(view));
+        if (view !== null && predicate(view)) finish(() => resolve(view));
       });
     });
   }
 
-  /** Reports a command as typed in a terminal of a node, with how it ended. */
+  /**
+   * Simulates a user who types a command in a node's terminal. By default, the command exits with code 0 and no output.
+   */
   type(node: string, text: string, end: Partial<CommandEnd> = {}): void {
     this.#onTyped({ terminalId: node, node, text })?.({ exitCode: 0, output: '', ...end });
   }
 
-  async #answer(line: string, node: FoundNode) {
+  async #runToyCommand(line: string, node: FoundNode) {
     const [verb, name] = line.split(' ');
     if (verb === 'no') return { exitCode: 1, stderr: 'no\n' };
     if (verb === 'token') return { stdout: 'a-secret-token\n' };
@@ -167,7 +170,7 @@ class ToyObserver implements Observer {
     this.look();
   }
 
-  /** Reads the files of the nodes again. */
+  /** Reads the membership files of all nodes, and then reports a change. */
   look(): void {
     const reading = this.#nodes.map(async ({ id, node }) => ({
       node,
@@ -181,7 +184,7 @@ class ToyObserver implements Observer {
         this.#settled = true;
         this.context.onChange();
       },
-      // A node was removed meanwhile. The engine's next event comes with the others.
+      // A node was removed during the read. The engine's next event triggers another poll of the remaining nodes.
       () => undefined,
     );
   }
@@ -194,7 +197,7 @@ class ToyObserver implements Observer {
       warnings: [],
       services: new Map(),
       members: this.#members,
-      logical: { switches: [], routers: [], ports: [], chassis: [], nb: silent, sb: silent },
+      logical: { switches: [], routers: [], ports: [], chassis: [], nb: unresponsive, sb: unresponsive },
       answers: new Map(this.#nodes.filter(({ state }) => state === 'running').map(({ node }) => [node, this.#source])),
     };
   }

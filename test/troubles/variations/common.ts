@@ -1,7 +1,10 @@
 import type { Move, Trouble, Who } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { cutLinks, delayLinks } from '../../../electron/core/recipes/troubles/verdict-troubles.ts';
 
-/** Something that people do to a cluster. It need not break anything, so it expects nothing but a true verdict. */
+/**
+ * Builds a variation: a trouble made of fault steps that imitate something administrators do to a cluster. It need not
+ * break anything, so it expects no particular headline or warning, only that the verdict is true.
+ */
 export const variation = (title: string, ...stage: readonly Move[]): Trouble => ({
   name: title,
   title,
@@ -11,9 +14,13 @@ export const variation = (title: string, ...stage: readonly Move[]): Trouble => 
   sequel: [],
 });
 
+/** Builds a variation that runs one shell command on the nodes with the role `on`. */
 export const command = (title: string, on: Who, run: string): Trouble => variation(title, { on, run });
 
-/** For every product. @param ports those that it uses */
+/**
+ * Returns the network variations that apply to every product: partitions, delay and packet loss.
+ * @param ports the product's ports, each of which is also cut on its own
+ */
 export const linkVariations = (...ports: readonly number[]): readonly Trouble[] => [
   variation('the leader is isolated', cutLinks('leader', 'followers')),
   variation('the leader receives nothing', { ...cutLinks('followers', 'leader'), oneWay: true }),

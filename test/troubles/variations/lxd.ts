@@ -3,9 +3,13 @@ import { breaksOf } from '../../../electron/products/lxd/troubles/breaks.ts';
 import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { command, linkVariations, variation } from './common.ts';
 
+/**
+ * Returns the variations for LXD or Incus: configuration changes and faults under which Quorate's verdict must stay
+ * true.
+ */
 export function lxdVariations(dialect: Dialect): readonly Trouble[] {
   const breaks = breaksOf(dialect);
-  // Another trouble may have made the daemon hang.
+  // Use a timeout, because another trouble may have made the daemon hang.
   const client = `timeout 40 ${dialect.client}`;
   const edit = (expression: string) =>
     `${client} cluster show $node | sed '${expression}' | ${client} cluster edit $node`;

@@ -10,18 +10,18 @@ import { command, linkVariations } from './common.ts';
 const removeRemotes = (server: string) =>
   `${server} ovsdb-server/list-remotes | grep -v ^punix | xargs -n 1 ${server} ovsdb-server/remove-remote`;
 
-const ofServers = (layout: OvnLayout): readonly Trouble[] => [
+const ovsdbServerVariations = (layout: OvnLayout): readonly Trouble[] => [
   command("a follower's Southbound has no remote", 'follower', removeRemotes(control(layout, 'sb'))),
   command("a follower's Southbound is stopped", 'follower', layout.stop.replace('nb', 'sb')),
   command('the Northbound is compacted', 'all', `${control(layout)} ovsdb-server/compact`),
   command("northd is frozen on the leader's node", 'leader', `pkill -STOP -F ${layout.run}/ovn-northd.pid`),
 ];
 
-const ofRaft = (layout: OvnLayout): readonly Trouble[] => [
-  ...ofServers(layout),
+const raftClusterVariations = (layout: OvnLayout): readonly Trouble[] => [
+  ...ovsdbServerVariations(layout),
   command("a follower's Northbound has no remote", 'follower', removeRemotes(control(layout))),
   command("northd is paused on the leader's node", 'leader', 'ovn-appctl -t ovn-northd pause'),
-  // Quorate can take a minute to find this (docs/reference/limits.md).
+  // Sleep, because Quorate can take a minute to detect this (docs/reference/limits.md).
   command("a follower's port 6641 is blocked", 'follower', `${blockPort(6641)}; sleep 40`),
   command("a follower's Raft port is blocked", 'follower', blockPort(6643)),
   command('the followers cannot reach each other', 'follower', 'ip route add blackhole $otherAddress'),
@@ -40,17 +40,23 @@ const ofRaft = (layout: OvnLayout): readonly Trouble[] => [
   ...linkVariations(6641, 6643),
 ];
 
-export const raftVariations = ofRaft(raft);
+/**
+ * The variations for the `ovn-raft` recipe: configuration changes and faults under which Quorate's verdict must stay
+ * true.
+ */
+export const raftVariations = raftClusterVariations(raft);
 
+/** The variations for MicroOVN: those of any OVN Raft cluster, plus changes to its certificates and services. */
 export const microovnVariations: readonly Trouble[] = [
-  ...ofRaft(microovn),
+  ...raftClusterVariations(microovn),
   command("a follower's certificate is self-signed", 'follower', replaceCertificate(`${common}/data/pki/ovnnb`)),
   command('a follower has disabled central', 'follower', 'microovn disable central'),
   command("a follower's daemon is stopped", 'follower', 'sv -w 10 stop daemon'),
 ];
 
+/** The variations for OVN with active-backup replication. */
 export const activeBackupVariations: readonly Trouble[] = [
-  ...ofServers(activeBackup),
+  ...ovsdbServerVariations(activeBackup),
   command(
     'a backup excludes a table',
     'follower',

@@ -2,21 +2,27 @@ import { clone, configure, resource } from '../../../electron/products/ovn/pacem
 import type { Trouble } from '../../../electron/core/recipes/troubles/trouble.ts';
 import { command, linkVariations, variation } from './common.ts';
 
-const configured = (title: string, script: string) => variation(title, configure(script));
+const configurationVariation = (title: string, script: string) => variation(title, configure(script));
 
-/** These do not depend on how clients find the promoted server. */
+/**
+ * The variations for OVN under Pacemaker: configuration changes and faults under which Quorate's verdict must stay
+ * true. They apply however clients find the promoted server.
+ */
 export const pacemakerVariations: readonly Trouble[] = [
-  configured('the promoted node is in maintenance', 'pcs node maintenance $leader'),
-  configured('a backup is in maintenance', 'pcs node maintenance $follower'),
-  configured('the databases are unmanaged', `pcs resource unmanage ${resource}`),
-  configured('a backup is banned', `pcs resource ban ${clone} $other`),
-  configured(
+  configurationVariation('the promoted node is in maintenance', 'pcs node maintenance $leader'),
+  configurationVariation('a backup is in maintenance', 'pcs node maintenance $follower'),
+  configurationVariation('the databases are unmanaged', `pcs resource unmanage ${resource}`),
+  configurationVariation('a backup is banned', `pcs resource ban ${clone} $other`),
+  configurationVariation(
     'a rule pins the promoted role',
     `pcs constraint location ${clone} rule role=Promoted score=-INFINITY '#uname' ne $leader`,
   ),
-  configured('a move has left its constraint', `pcs resource move-with-constraint ${clone} $follower --promoted`),
-  configured('two servers may be promoted', `pcs resource meta ${clone} promoted-max=2`),
-  configured(
+  configurationVariation(
+    'a move has left its constraint',
+    `pcs resource move-with-constraint ${clone} $follower --promoted`,
+  ),
+  configurationVariation('two servers may be promoted', `pcs resource meta ${clone} promoted-max=2`),
+  configurationVariation(
     'the promoted role needs a resource that cannot move',
     `pcs resource create anchor ocf:pacemaker:Dummy --disabled
 pcs constraint location anchor rule score=-INFINITY '#uname' ne $leader
@@ -24,15 +30,16 @@ pcs resource enable anchor --wait=60
 pcs constraint colocation add Promoted ${clone} with anchor`,
   ),
   ...['freeze', 'ignore'].map((policy) =>
-    configured(`no-quorum-policy is ${policy}`, `pcs property set no-quorum-policy=${policy}`),
+    configurationVariation(`no-quorum-policy is ${policy}`, `pcs property set no-quorum-policy=${policy}`),
   ),
   command('the cluster is stopped on a backup', 'other', 'pcs cluster stop'),
   ...linkVariations(5405, 6641),
 ];
 
+/** Further variations for labs whose clients reach the promoted server through the virtual IP address. */
 export const addressVariations: readonly Trouble[] = [
-  configured('the address avoids a backup', 'pcs constraint location VirtualIP avoids $follower'),
-  configured(
+  configurationVariation('the address avoids a backup', 'pcs constraint location VirtualIP avoids $follower'),
+  configurationVariation(
     'the colocation is deleted',
     `pcs resource meta VirtualIP resource-stickiness=100\npcs constraint colocation delete VirtualIP ${clone}`,
   ),

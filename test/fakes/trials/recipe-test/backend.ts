@@ -11,8 +11,11 @@ import { Cluster, type Flaws } from './cluster.ts';
 import { OpenTrials } from '../../../../electron/features/trials/open-trials.ts';
 import { RecordsInMemory } from '../backend.ts';
 
-/** A recipe whose scripts are only names, which {@link SimulatedBackend} knows. @param more further lines of YAML */
-export function simulatedRecipe(kind: 'majority' | 'primary', more = ''): RecipeFile {
+/**
+ * Builds a recipe whose scripts are only keywords, which {@link SimulatedBackend} interprets.
+ * @param extraYaml further lines of its recipe.yaml
+ */
+export function simulatedRecipe(kind: 'majority' | 'primary', extraYaml = ''): RecipeFile {
   const { recipe, problems } = readRecipeFile(`
 format: 1
 name: demo
@@ -23,12 +26,12 @@ bootstrap: [{ title: Form, run: form }]
 join: [{ title: Join, run: join }]
 leave: [{ title: Leave, run: leave }]
 canary: { failover: 6, write: write $drill $n, has: has $drill $n, list: list, remove: remove $drill }
-${more}`);
+${extraYaml}`);
   if (recipe === null) throw new Error(JSON.stringify(problems));
   return recipe;
 }
 
-const changes = {
+const stateAfterAction = {
   kill: { state: 'stopped' },
   stop: { state: 'stopped' },
   start: { state: 'running', serves: true },
@@ -39,27 +42,33 @@ const changes = {
   reconnect: { cut: false },
 } as const satisfies Record<NodeAction, object>;
 
-type Input = LabRequest & { lab: string; node: string; action: NodeAction };
+type CallInput = LabRequest & { lab: string; node: string; action: NodeAction };
 
-const ended = (works: boolean, stdout = '', stderr = ''): ExecResult => ({
-  exitCode: works ? 0 : 1,
+const execResult = (succeeds: boolean, stdout = '', stderr = ''): ExecResult => ({
+  exitCode: succeeds ? 0 : 1,
   stdout,
   stderr,
   timedOut: false,
 });
 
-/** The backend of a test of a recipe, with labs of a {@link Cluster}. Every run ends at once. */
+/**
+ * A simulated backend on which `quorate recipe test` itself is tested. Each lab is an in-memory
+ * {@link SimulatedCluster} with the given flaws, scripts are interpreted by keyword, and every run completes at once.
+ */
 export class SimulatedBackend implements Backend {
   readonly labs = new Map<string, Cluster>();
-  /** Every change, e.g. `kill node-1`. */
+  /** The log of every change to a lab, e.g. `kill node-1`. */
   readonly log: string[] = [];
-  /** The most labs that existed at the same time. */
+  /** The largest number of labs that existed at the same time. */
   mostLabs = 0;
-  /** Results of scripts by their text, in place of the usual ones. */
+  /**
+   * Replaces the results of scripts, keyed by a script's first word. An override that returns null leaves the default
+   * result.
+   */
   readonly overrides = new Map<string, (values: Readonly<Record<string, string>>) => Partial<ExecResult> | null>();
-  /** Called before each change. It can throw. */
+  /** Called before each change. A test can throw from it to make the change fail. */
   onChange: (line: string) => void = () => undefined;
-  readonly #saved = new Map<string, Set<string>>();
+  readonly #snapshotRows = new Map<string, Set<string>>();
 
   constructor(
     private readonly kind: 'majority' | 'primary',
@@ -70,8 +79,8 @@ export class SimulatedBackend implements Backend {
   readonly openTrials = new OpenTrials(this.records);
 
   readonly engine = {
-    list: (only?: string) => {
-      const labs = [...this.labs.keys()].filter((lab) => only === undefined || lab === only);
+    list: (labFilter?: string) => {
+      const labs = [...this.labs.keys()].filter((lab) => labFilter === undefined || lab === labFilter);
       const nodes = labs.flatMap((lab) =>
         [...this.#cluster(lab).nodes].map(([node, { state, cut }]) => ({
           lab,
@@ -86,8 +95,8 @@ export class SimulatedBackend implements Backend {
   };
 
   readonly client = {
-    call: async (name: string, input: Input) => this.#call(name, input),
-    subscribe: (name: string, { lab }: Input, onValue: (value: unknown) => void) => {
+    call: async (name: string, input: CallInput) => this.#call(name, input),
+    subscribe: (name: string, { lab }: CallInput, onValue: (value: unknown) => void) => {
       if (name === 'run') {
         onValue({ state: 'done', steps: [] });
         return () => undefined;
@@ -105,25 +114,25 @@ export class SimulatedBackend implements Backend {
     const cluster = this.#cluster(name);
     const { state, serves } = cluster.nodes.get(node) ?? {};
     if (state !== 'running') throw new LabError('node/not-running', `${node} is not running.`);
-    const [word = ''] = text.split(' ');
-    const override = this.overrides.get(word)?.(values) ?? null;
-    if (override !== null) return { ...ended(true), ...override };
+    const [keyword = ''] = text.split(' ');
+    const override = this.overrides.get(keyword)?.(values) ?? null;
+    if (override !== null) return { ...execResult(true), ...override };
     const row = `${values['drill']} ${values['n']}`;
-    const reaches = cluster.takesWrites && cluster.works(node);
+    const canWrite = cluster.takesWrites && cluster.works(node);
     const { acknowledges } = this.flaws;
-    if (word === 'write' && reaches) cluster.rows.add(row);
-    if (word === 'write')
-      return ended(reaches || acknowledges === 'everything' || (acknowledges === 'refusals' && serves === true));
-    if (word === 'has') return ended(serves === true && cluster.rows.has(row));
-    if (word === 'list') return ended(reaches, [...cluster.rows].join('\n'));
-    if (word === 'status') return ended(true, JSON.stringify({ role: cluster.roleOf(node) }));
-    if (word === 'remove')
+    if (keyword === 'write' && canWrite) cluster.rows.add(row);
+    if (keyword === 'write')
+      return execResult(canWrite || acknowledges === 'everything' || (acknowledges === 'refusals' && serves === true));
+    if (keyword === 'has') return execResult(serves === true && cluster.rows.has(row));
+    if (keyword === 'list') return execResult(canWrite, [...cluster.rows].join('\n'));
+    if (keyword === 'status') return execResult(true, JSON.stringify({ role: cluster.roleOf(node) }));
+    if (keyword === 'remove')
       cluster.rows = new Set([...cluster.rows].filter((one) => !one.startsWith(`${values['drill']} `)));
-    if (word === 'no-promotion') cluster.change(node, { promotable: false });
+    if (keyword === 'no-promotion') cluster.change(node, { promotable: false });
     if (text.includes('sed -i'))
       cluster.change(node, { crashes: text.includes('missing.conf'), serves: !text.includes('missing.conf') });
     else if (text.includes('systemctl')) cluster.change(node, { serves: text.includes('systemctl start') });
-    return ended(
+    return execResult(
       true,
       text.includes('systemctl stop') ? 'server\n' : '',
       text.includes('TIMEFORMAT') ? '0.012 0.008\n' : '',
@@ -132,16 +141,16 @@ export class SimulatedBackend implements Backend {
 
   async leave({ name }: LabView, node: string): Promise<void> {
     this.#cluster(name).change(node, { serves: false });
-    this.#note(`leave ${node}`);
+    this.#logChange(`leave ${node}`);
   }
 
-  #call(name: string, input: Input): unknown {
+  #call(name: string, input: CallInput): unknown {
     const { lab, node, action } = input;
     const run = { runId: 'run' };
     if (name === 'snapshot.list') return [];
     if (name === 'lab.recipe') return { card: { actions: [], canResize: true } };
     if (name === 'lab.inspect') return this.#cluster(lab).view();
-    this.#note(name === 'node.act' ? `${action} ${node}` : name);
+    this.#logChange(name === 'node.act' ? `${action} ${node}` : name);
     if (name === 'lab.deploy') {
       this.labs.set(input.name, new Cluster(input, this.kind, this.flaws));
       this.mostLabs = Math.max(this.mostLabs, this.labs.size);
@@ -150,21 +159,21 @@ export class SimulatedBackend implements Backend {
     const cluster = this.#cluster(lab);
     if (name === 'lab.destroy') this.labs.delete(lab);
     if (name === 'node.act' && !(action === 'restart' && this.flaws.restart === 'fails'))
-      cluster.change(node, changes[action]);
+      cluster.change(node, stateAfterAction[action]);
     if (action === 'restart' && this.flaws.restart === 'erases') cluster.rows.clear();
     if (name === 'lab.act')
       for (const one of cluster.nodes.keys())
-        cluster.change(one, { ...changes[action], serves: this.flaws.cannotStartCold !== true });
+        cluster.change(one, { ...stateAfterAction[action], serves: this.flaws.cannotStartCold !== true });
     if (name === 'member.add') return { ...run, node: cluster.add() };
     if (name === 'member.remove') cluster.remove(node);
     if (name === 'member.replace') cluster.change(node, { state: 'running', serves: true });
     if (name === 'lab.action' && this.flaws.actionsErase) cluster.rows.clear();
-    if (name === 'snapshot.take') this.#saved.set(lab, new Set(cluster.rows));
-    if (name === 'snapshot.restore') cluster.rows = new Set(this.#saved.get(lab));
+    if (name === 'snapshot.take') this.#snapshotRows.set(lab, new Set(cluster.rows));
+    if (name === 'snapshot.restore') cluster.rows = new Set(this.#snapshotRows.get(lab));
     return run;
   }
 
-  #note(line: string): void {
+  #logChange(line: string): void {
     this.onChange(line);
     this.log.push(line);
   }

@@ -5,32 +5,41 @@ import type { LabRequest } from '../../../../shared/model/request.ts';
 import { activeBackup, database, replica } from '../../shared/replicas.ts';
 import { withMissingWarnings } from '../../../../electron/core/labs/missing-warnings.ts';
 
-/** What a simulated product does, and what its recipe says about it. Without any of these, both are sound. */
+/**
+ * Defects that a test injects into the simulated product or its recipe, to check that `quorate recipe test` detects
+ * them. With none set, both are correct.
+ */
 export interface Flaws {
   /** The status of a running node is always that of a healthy lab, in which node-1 leads. */
   readonly alwaysHealthy?: true;
-  /** The status claims that so many votes are needed. */
+  /** The status claims that a quorum needs this many votes. */
   readonly needed?: number;
-  /** The status does not say that a replica cannot be promoted. */
+  /** The status does not report that a replica is ineligible for promotion. */
   readonly hidesPassedOver?: true;
-  /** `everything`: `write` always succeeds. `refusals`: it does if the server of its node runs. */
+  /**
+   * False acknowledgements. With `everything`, the `write` script always succeeds. With `refusals`, it succeeds
+   * whenever the server on its node is running.
+   */
   readonly acknowledges?: 'everything' | 'refusals';
-  /** Milliseconds for which a leader goes on without a quorum. */
+  /** Milliseconds for which a leader keeps accepting writes after it has lost its quorum. */
   readonly writesOn?: number;
   /** A new leader has none of the earlier writes. */
   readonly losesWrites?: true;
   /** Each action erases all writes. */
   readonly actionsErase?: true;
-  /** Removed members still count for the majority, which the status does not show. */
+  /** Removed members still count towards the cluster size, although the status does not list them. */
   readonly neverForgets?: true;
-  /** What a restart of a node does, which is the advice for a stopped server. */
+  /**
+   * Restarting a node, which is the remedy for a stopped server, has no effect (`fails`) or erases all writes
+   * (`erases`).
+   */
   readonly restart?: 'fails' | 'erases';
   /** After all nodes were stopped, none starts its server. */
   readonly cannotStartCold?: true;
 }
 
-/** Milliseconds without a leader until the next one. */
-const election = 1500;
+/** How long the cluster is without a leader before it elects a new one. */
+const electionMs = 1500;
 
 interface Node {
   state: 'running' | 'paused' | 'stopped';
@@ -40,14 +49,18 @@ interface Node {
   crashes?: boolean;
 }
 
-/** One lab of a product with a leader. Its state follows the clock, so tests use fake timers. */
+/**
+ * A simulated leader-based cluster, used as a lab when `quorate recipe test` itself is tested. With the kind `majority`
+ * it needs a quorum; with `primary`, any promotable node can take over. Elections depend on the clock, so tests use
+ * fake timers.
+ */
 export class Cluster {
   readonly nodes = new Map<string, Node>();
-  /** As `DRILL N`. */
+  /** The stored writes, each as `DRILL N`. */
   rows = new Set<string>();
   #leader: string | null = 'node-1';
   #lastNumber = 0;
-  #forgotten = 0;
+  #phantomMembers = 0;
   #brokenSince: number | null = null;
 
   constructor(
@@ -70,7 +83,7 @@ export class Cluster {
 
   remove(name: string): void {
     this.nodes.delete(name);
-    if (this.flaws.neverForgets) this.#forgotten += 1;
+    if (this.flaws.neverForgets) this.#phantomMembers += 1;
   }
 
   change(name: string, change: Partial<Node>): void {
@@ -85,15 +98,18 @@ export class Cluster {
     return node?.state === 'running' && !node.cut && node.serves;
   }
 
-  /** Elects a leader, or lets one step down, when it is time. */
+  /**
+   * Advances the simulation to the current time: a leader without a quorum steps down, and with a quorum a failed
+   * leader is replaced after `electionMs`.
+   */
   tick(): void {
     const working = [...this.nodes.keys()].filter((name) => this.works(name));
-    const hasQuorum = this.kind === 'primary' || working.length > (this.nodes.size + this.#forgotten) / 2;
+    const hasQuorum = this.kind === 'primary' || working.length > (this.nodes.size + this.#phantomMembers) / 2;
     if (hasQuorum && this.works(this.#leader)) return void (this.#brokenSince = null);
-    const lasted = Date.now() - (this.#brokenSince ??= Date.now());
-    if (!hasQuorum && lasted >= (this.flaws.writesOn ?? 0)) this.#leader = null;
+    const brokenForMs = Date.now() - (this.#brokenSince ??= Date.now());
+    if (!hasQuorum && brokenForMs >= (this.flaws.writesOn ?? 0)) this.#leader = null;
     const next = working.find((name) => this.nodes.get(name)?.promotable);
-    if (!hasQuorum || lasted < election || next === undefined) return;
+    if (!hasQuorum || brokenForMs < electionMs || next === undefined) return;
     this.#leader = next;
     if (this.flaws.losesWrites) this.rows.clear();
   }
@@ -102,7 +118,7 @@ export class Cluster {
     return this.works(this.#leader);
   }
 
-  /** The role in the status line of a running node. */
+  /** Returns the role that a running node's status script prints. */
   roleOf(name: string): string {
     if (!this.isFormed) return 'none';
     if (this.flaws.alwaysHealthy) return name === 'node-1' ? 'leader' : 'follower';
@@ -117,7 +133,7 @@ export class Cluster {
       const addresses = [{ network: 'net', address: name, connected: !cut }];
       return { name, id: name, state, cut, answers, addresses } as Partial<NodeView>;
     });
-    const databases = [this.kind === 'majority' ? this.#voters() : this.#copies()];
+    const databases = [this.kind === 'majority' ? this.#buildMajorityDatabase() : this.#buildPrimaryDatabase()];
     const { request } = this;
     const warnings = [...this.nodes]
       .filter(([, { crashes }]) => crashes)
@@ -126,16 +142,17 @@ export class Cluster {
     return withMissingWarnings(view as unknown as LabView, [], () => true);
   }
 
-  #silent(name: string): Partial<Replica> | null {
+  #unresponsiveOverrides(name: string): Partial<Replica> | null {
     const { state } = this.nodes.get(name) ?? {};
     if (state !== 'running') return { kind: state === 'paused' ? 'frozen' : 'gone', answers: false, leads: null };
     return this.roleOf(name) === 'stopped' ? { kind: 'stopped', answers: false, leads: null } : null;
   }
 
-  #voters(): DatabaseView {
+  #buildMajorityDatabase(): DatabaseView {
     const names = [...this.nodes.keys()];
     const servers = names.map((node) => ({ id: node, address: node, node }));
-    const leader = names.find((name) => this.roleOf(name) === 'leader' && this.#silent(name) === null) ?? null;
+    const leader =
+      names.find((name) => this.roleOf(name) === 'leader' && this.#unresponsiveOverrides(name) === null) ?? null;
     const replicas = names.map((node) => {
       const role = this.roleOf(node);
       const kind = role === 'leader' ? 'leader' : role === 'follower' ? 'voter' : 'candidate';
@@ -144,25 +161,25 @@ export class Cluster {
         ...facts,
         leader: role === 'candidate' ? null : leader,
         ...(this.nodes.get(node)?.cut === true ? { cut: true } : {}),
-        ...this.#silent(node),
+        ...this.#unresponsiveOverrides(node),
       });
     });
     const { needed } = this.flaws;
     return database(replicas, { id: 'db', short: 'db', ...(needed === undefined ? {} : { needed }) });
   }
 
-  #copies(): DatabaseView {
-    const { replicas, ...rest } = activeBackup(['active', 'backup'], 1, {
+  #buildPrimaryDatabase(): DatabaseView {
+    const { replicas, ...databaseFields } = activeBackup(['active', 'backup'], 1, {
       promotedBy: 'Manager',
       promotesInSync: true,
     });
     const [active, backup] = replicas as [Replica, Replica];
-    const copies = [...this.nodes].map(([node, { cut, promotable }]): Replica => {
+    const nodeReplicas = [...this.nodes].map(([node, { cut, promotable }]): Replica => {
       const sync = { from: '', node: this.#leader, connected: this.takesWrites, behind: null, exclude: [] };
       const passedOver = promotable || this.flaws.hidesPassedOver ? {} : { passedOver: `${node} has priority 0` };
-      const own = this.roleOf(node) === 'leader' ? active : { ...backup, sync, ...passedOver };
-      return { ...own, node, leader: this.#leader, ...(cut ? { cut } : {}), ...this.#silent(node) };
+      const template = this.roleOf(node) === 'leader' ? active : { ...backup, sync, ...passedOver };
+      return { ...template, node, leader: this.#leader, ...(cut ? { cut } : {}), ...this.#unresponsiveOverrides(node) };
     });
-    return { ...rest, id: 'db', short: 'db', replicas: copies };
+    return { ...databaseFields, id: 'db', short: 'db', replicas: nodeReplicas };
   }
 }
