@@ -10,10 +10,13 @@ import { parentFolder } from '../../electron/engines/images/bootstrap-parts.ts';
 import { mmdebstrap } from '../../electron/engines/images/mmdebstrap.ts';
 
 const run = promisify(execFile);
-/** What a machine needs to reach its package servers. */
-const passedOn = /^(https?_proxy|no_proxy|npm_config_registry)$/i;
+/** Names of the environment variables that the machine inherits, because it needs them to reach its package servers. */
+const inheritedVariablePattern = /^(https?_proxy|no_proxy|npm_config_registry)$/i;
 
-/** `sudoer` can use sudo without a password. `typist` needs one, which is the user's name. */
+/**
+ * The account that runs commands. `sudoer` can use sudo without a password. `typist` needs a password, which is the
+ * user's name.
+ */
 export type User = 'root' | 'sudoer' | 'typist';
 
 /**
@@ -23,15 +26,18 @@ export type User = 'root' | 'sudoer' | 'typist';
  */
 export interface BareMachine {
   /**
-   * Starts a shell command in the project's folder, as from a login that began before the set-up. stderr goes to
-   * stdout.
+   * Starts a shell command in the project's folder, as if from a login session that began before the setup ran. stderr
+   * is merged into stdout.
    */
   start(command: string): ChildProcessByStdio<Writable, Readable, null>;
-  /** Ends all its processes, and removes its files. */
+  /** Terminates all processes of the machine, and removes its files. */
   close(): Promise<void>;
 }
 
-/** @param project top folder of a clone. Files that git ignores are left out */
+/**
+ * Creates and boots a fresh Debian system, for tests of the project's setup.
+ * @param project top folder of a clone. Files that git ignores are left out
+ */
 export async function bareMachine(project: string, user: User, signal: AbortSignal): Promise<BareMachine> {
   const remove = (folder: string) => run('rm', ['-rf', '--one-file-system', folder]).then(() => undefined);
   const tree = await makeProcessFolder(parentFolder, 'quorate-fresh-', remove);
@@ -39,17 +45,28 @@ export async function bareMachine(project: string, user: User, signal: AbortSign
   const close = () => stop().then(() => remove(tree));
   try {
     await unpackDebian(tree, signal);
-    const environment = await furnish(tree, project);
+    const environment = await provision(tree, project);
     const booted = await boot(tree, signal);
     stop = booted.stop;
     const enter = (as: User, command: string) => {
       const login = ['setpriv', `--reuid=${as}`, `--regid=${as}`, '--clear-groups', 'env', '-i', ...environment];
-      const own =
+      const userVariables =
         as === 'root'
           ? ['HOME=/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin']
           : [`HOME=/home/${as}`, 'PATH=/usr/local/bin:/usr/bin'];
       const shell = ['sh', '-c', `exec 2>&1; cd /srv/quorate && ${command}`];
-      return ['--target', booted.pid, '--mount', '--net', '--pid', '--uts', '--ipc', ...login, ...own, ...shell];
+      return [
+        '--target',
+        booted.pid,
+        '--mount',
+        '--net',
+        '--pid',
+        '--uts',
+        '--ipc',
+        ...login,
+        ...userVariables,
+        ...shell,
+      ];
     };
     if (user !== 'root') {
       const sudo = 'apt-get update -qq && apt-get install -qq -y sudo && rm -rf /var/lib/apt/lists/*';
@@ -75,8 +92,11 @@ async function unpackDebian(tree: string, signal: AbortSignal): Promise<void> {
   await mmdebstrap('trixie', unpack, () => undefined, signal);
 }
 
-/** Adds Node, the project and the settings of the network. Returns the variables for commands. */
-async function furnish(tree: string, project: string): Promise<readonly string[]> {
+/**
+ * Installs Node, the project and the network settings in the root file system. Returns the environment variables for
+ * commands.
+ */
+async function provision(tree: string, project: string): Promise<readonly string[]> {
   const write = async (path: string, text: string | Buffer) => {
     await mkdir(dirname(join(tree, path)), { recursive: true });
     await writeFile(join(tree, path), text);
@@ -97,7 +117,7 @@ async function furnish(tree: string, project: string): Promise<readonly string[]
   // Pulls go to a port of the machine itself where nothing listens.
   await write('etc/docker/daemon.json', JSON.stringify({ proxies: { 'https-proxy': 'http://127.0.0.1:9' } }));
   const variables = Object.entries(process.env).flatMap(([name, value]) =>
-    passedOn.test(name) ? `${name}=${value}` : [],
+    inheritedVariablePattern.test(name) ? `${name}=${value}` : [],
   );
   const certificates = process.env['NODE_EXTRA_CA_CERTS'];
   if (certificates === undefined) return variables;
@@ -105,27 +125,30 @@ async function furnish(tree: string, project: string): Promise<readonly string[]
   return [...variables, 'NODE_EXTRA_CA_CERTS=/etc/extra-ca.pem'];
 }
 
-/** Starts the first process, and connects its network to that of this machine. Both end when this process does. */
+/**
+ * Starts the init process in new namespaces, and connects its network to the host's with slirp4netns. Both exit when
+ * this process does.
+ */
 async function boot(tree: string, signal: AbortSignal): Promise<{ pid: string; stop: () => Promise<void> }> {
   const namespaces = ['--mount', '--net', '--pid', '--uts', '--ipc', '--fork', '--kill-child', '--propagation=private'];
   const script = join(import.meta.dirname, 'bare-machine.sh');
-  const first = spawn('unshare', [...namespaces, 'bash', script, tree], { stdio: ['pipe', 'pipe', 'inherit'] });
-  const ended = [once(first, 'close')];
-  const pipes = [first.stdin];
+  const init = spawn('unshare', [...namespaces, 'bash', script, tree], { stdio: ['pipe', 'pipe', 'inherit'] });
+  const exits = [once(init, 'close')];
+  const pipes = [init.stdin];
   const stop = async () => {
     for (const pipe of pipes) pipe.destroy();
-    await Promise.allSettled(ended);
+    await Promise.allSettled(exits);
   };
   const ready = async (output: Readable, name: string) => {
-    const failed = Promise.race(ended).then(() => Promise.reject(new Error(`${name} did not start.`)));
+    const failed = Promise.race(exits).then(() => Promise.reject(new Error(`${name} did not start.`)));
     await Promise.race([once(output, 'data', { signal }), failed]);
   };
   try {
-    await ready(first.stdout, 'The bare machine');
-    const pid = (await readFile(`/proc/${first.pid}/task/${first.pid}/children`, 'utf8')).trim();
+    await ready(init.stdout, 'The bare machine');
+    const pid = (await readFile(`/proc/${init.pid}/task/${init.pid}/children`, 'utf8')).trim();
     const options = ['--configure', '--mtu=65520', '--disable-host-loopback', '--exit-fd=0', '--ready-fd=3'];
     const network = spawn('slirp4netns', [...options, pid, 'tap0'], { stdio: ['pipe', 'ignore', 'ignore', 'pipe'] });
-    ended.push(once(network, 'close'));
+    exits.push(once(network, 'close'));
     if (network.stdin !== null) pipes.push(network.stdin);
     await ready(network.stdio[3] as Readable, 'slirp4netns');
     return { pid, stop };

@@ -31,13 +31,13 @@ export class KillLab {
     return this.#watch.look();
   }
 
-  /** Checks that nothing is left, even by engine requests that were completed late. */
+  /** Checks that no object of the lab remains, not even from engine requests that completed late, and disconnects. */
   async close(): Promise<void> {
     expect(await this.atRest()).toEqual([]);
     await this.#watch.close();
   }
 
-  /** Names of the lab's containers, networks, volumes and snapshots. */
+  /** Returns the names of the lab's containers, networks, volumes and snapshots. */
   async left(): Promise<readonly string[]> {
     const { nodes, networks } = await this.engine.list(this.name);
     const volumes = await this.engine.volumes.list(this.name);
@@ -46,19 +46,19 @@ export class KillLab {
   }
 
   /**
-   * Waits until nothing has changed for a second, and returns what is left. This is necessary because an engine
-   * completes a request even if the client was killed, and there is no response to wait for.
+   * Waits until the lab's objects have not changed for a second, and returns their names. This is necessary because an
+   * engine completes a request even if the client was killed, and there is no response to wait for.
    */
   async atRest(): Promise<readonly string[]> {
-    const look = async () => JSON.stringify(await this.engine.list(this.name));
-    let before = await look();
-    let since = Date.now();
+    const poll = async () => JSON.stringify(await this.engine.list(this.name));
+    let before = await poll();
+    let changedAt = Date.now();
     await until(
       async () => {
-        const now = await look();
-        if (now !== before) since = Date.now();
-        before = now;
-        return Date.now() - since > 1000 ? true : null;
+        const current = await poll();
+        if (current !== before) changedAt = Date.now();
+        before = current;
+        return Date.now() - changedAt > 1000 ? true : null;
       },
       () => before,
       60_000,
@@ -66,7 +66,7 @@ export class KillLab {
     return this.left();
   }
 
-  /** Destroys the lab with the command line, whatever state it is in. Returns what is left. */
+  /** Destroys the lab with the command line, whatever state it is in. Returns the names of the objects that remain. */
   async destroyed(): Promise<readonly string[]> {
     if ((await this.left()).length > 0) {
       expect((await answer<LabSummary[]>('list')).map(({ name }) => name)).toContain(this.name);
@@ -75,15 +75,18 @@ export class KillLab {
     return this.left();
   }
 
-  /** Resolves at event number `count` of this lab, counted from now. */
+  /**
+   * Counts the engine's events for this lab from now on. `came` resolves at event number `count`, and `stop`
+   * unsubscribes.
+   */
   nthEvent(count: number): { readonly came: Promise<void>; readonly stop: () => void } {
     const abort = new AbortController();
-    let seen = 0;
-    let tell: () => void = () => {};
-    const came = new Promise<void>((resolve) => (tell = resolve));
+    let eventCount = 0;
+    let notify: () => void = () => {};
+    const came = new Promise<void>((resolve) => (notify = resolve));
     const listening = this.engine.events(
       (event) => {
-        if (event.lab === this.name && ++seen >= count) tell();
+        if (event.lab === this.name && ++eventCount >= count) notify();
       },
       () => {},
       abort.signal,
@@ -92,7 +95,7 @@ export class KillLab {
     return { came, stop: () => abort.abort() };
   }
 
-  /** The arguments that deploy the lab. */
+  /** Returns the command-line arguments that deploy the lab. */
   deploy(nodes: number): readonly string[] {
     return ['deploy', this.recipe.info.kind, '--name', this.name, '--nodes', String(nodes)];
   }
@@ -105,7 +108,7 @@ export class KillLab {
     await inNode(this.name, 'node-1', write('later'));
   }
 
-  /** Checks that every node reads the first row of `saved`, and not the second. */
+  /** Checks that every node has the row written before the snapshot, and not the row written after it. */
   async expectAsSaved(): Promise<void> {
     for (const node of await this.nodes()) {
       const rows = await inNode(this.name, node, rowCommands(this.recipe.info.kind).read);
@@ -117,7 +120,7 @@ export class KillLab {
     return inspected(this.name);
   }
 
-  /** Names of the nodes, from the command line. */
+  /** Returns the names of the nodes, as `quorate list` reports them. */
   async nodes(): Promise<readonly string[]> {
     const found = (await answer<LabSummary[]>('list')).find(({ name }) => name === this.name);
     return (found?.nodes ?? []).map(({ name }) => name);
@@ -128,15 +131,15 @@ export class KillLab {
    * anything on its nodes.
    */
   async expectHealthy(nodes: number): Promise<void> {
-    let seen: unknown;
+    let lastStatus: unknown;
     const healthy = await until(
       async () => {
         const view = await this.inspect();
         const unmet = missingByRecipe(this.recipe, await this.engine.list(this.name), view);
-        seen = { unmet, state: view.state, nodes: view.nodes.length, warnings: view.warnings };
+        lastStatus = { unmet, state: view.state, nodes: view.nodes.length, warnings: view.warnings };
         return unmet === null && view.state === 'complete' && view.nodes.length === nodes ? view : null;
       },
-      () => seen,
+      () => lastStatus,
       60_000,
     );
     const { nodes: found } = await this.engine.list(this.name);
@@ -147,7 +150,7 @@ export class KillLab {
 }
 
 /** Runs the command line. @throws with its output if the exit code is not 0 */
-export async function done(...words: readonly string[]): Promise<void> {
-  const { exitCode, stderr } = await quorate(...words);
-  if (exitCode !== 0) throw new Error(`quorate ${words.join(' ')} ended with ${exitCode}:\n${stderr}`);
+export async function done(...args: readonly string[]): Promise<void> {
+  const { exitCode, stderr } = await quorate(...args);
+  if (exitCode !== 0) throw new Error(`quorate ${args.join(' ')} ended with ${exitCode}:\n${stderr}`);
 }

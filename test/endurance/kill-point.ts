@@ -2,21 +2,21 @@ import { expect, test } from 'vitest';
 import { killedAfter } from '../engine/killed-backend.ts';
 import { done, type KillLab } from './kill-lab.ts';
 
-/** A run, and the step after which it is killed. */
+/** A kind of run, and the step after which its process is killed. */
 interface KillPoint {
-  readonly kind: (typeof names)[number];
+  readonly kind: (typeof scenarioNames)[number];
   /** The number of the step, from 1. */
   readonly step: number;
 }
 
-/** Creates a lab, kills a run and checks the result. The lab is destroyed afterwards. */
-interface Kind {
+/** A test scenario that creates a lab, kills a run and checks the result. The caller destroys the lab afterwards. */
+interface KillScenario {
   title(where: string): string;
   run(lab: KillLab, nodes: number, kill: (...words: readonly string[]) => Promise<void>): Promise<void>;
 }
 
-const names = ['deploy', 'deploy-destroy', 'add', 'remove', 'restore', 'destroy'] as const;
-const kinds: Readonly<Record<KillPoint['kind'], Kind>> = {
+const scenarioNames = ['deploy', 'deploy-destroy', 'add', 'remove', 'restore', 'destroy'] as const;
+const scenarios: Readonly<Record<KillPoint['kind'], KillScenario>> = {
   deploy: {
     title: (where) => `a deploy killed ${where} can be finished`,
     run: async (lab, nodes, kill) => {
@@ -78,22 +78,28 @@ const kinds: Readonly<Record<KillPoint['kind'], Kind>> = {
 };
 
 /**
- * The point in `KILL_POINT`, e.g. `deploy 4`. Null if all points are to be tested.
+ * Parses the environment variable `KILL_POINT`, e.g. `deploy 4`. Returns null if it is unset, in which case all points
+ * are tested.
  * @throws if `KILL_POINT` is invalid
  */
 export function chosenPoint(): KillPoint | null {
-  const named = process.env['KILL_POINT'];
-  if (named === undefined) return null;
-  const [kind, step] = named.split(' ');
-  const found = names.find((name) => name === kind);
-  if (found === undefined || !(Number(step) >= 1))
-    throw new Error(`KILL_POINT is one of ${names.join(', ')} and a step from 1, e.g. "deploy 4", not "${named}".`);
-  return { kind: found, step: Number(step) };
+  const variable = process.env['KILL_POINT'];
+  if (variable === undefined) return null;
+  const [kind, step] = variable.split(' ');
+  const scenarioName = scenarioNames.find((name) => name === kind);
+  if (scenarioName === undefined || !(Number(step) >= 1))
+    throw new Error(
+      `KILL_POINT is one of ${scenarioNames.join(', ')} and a step from 1, e.g. "deploy 4", not "${variable}".`,
+    );
+  return { kind: scenarioName, step: Number(step) };
 }
 
-/** Tests a single point. If the test fails, the error names the step after which the run was killed. */
+/**
+ * Registers a test that kills one run at one point. If the test fails, the error names the step after which the run was
+ * killed.
+ */
 export function killOnce(lab: KillLab, nodes: number, { kind, step }: KillPoint): void {
-  test(kinds[kind].title(`after step ${step}`), { timeout: 300_000 }, async () => {
+  test(scenarios[kind].title(`after step ${step}`), { timeout: 300_000 }, async () => {
     let reached = '';
     const isReached = (title: string, at: number, of: number) => {
       if (reached === '' && at >= step)
@@ -101,14 +107,14 @@ export function killOnce(lab: KillLab, nodes: number, { kind, step }: KillPoint)
       return reached !== '';
     };
     try {
-      await kinds[kind].run(lab, nodes, async (...words) => {
+      await scenarios[kind].run(lab, nodes, async (...words) => {
         const { steps } = await killedAfter(isReached, new Promise(() => {}), ...words);
         expect(reached, `how many steps it has: ${steps}`).not.toBe('');
       });
       expect(await lab.destroyed()).toEqual([]);
     } catch (thrown) {
-      const words = thrown instanceof Error ? thrown.message : String(thrown);
-      throw new Error(`${reached || 'failed before it was killed'}: ${words}`, { cause: thrown });
+      const message = thrown instanceof Error ? thrown.message : String(thrown);
+      throw new Error(`${reached || 'failed before it was killed'}: ${message}`, { cause: thrown });
     }
   });
 }

@@ -8,19 +8,19 @@ export interface Killable {
   readonly recipe: string;
   readonly nodes: number;
   /**
-   * Also kills a deploy at each n-th event of the engine. A higher number saves time, because most events are the same
-   * for all recipes.
+   * The suite also kills a deploy at every n-th engine event, and this is n. A higher number saves time, because most
+   * events are the same for all recipes.
    */
   readonly acts: number;
 }
 
 /**
- * A killed deploy is destroyed after each n-th step. Not after every step, because most of them do not change what a
+ * The test that destroys a killed deploy kills it after every n-th step, and this is n. Most steps do not change what a
  * destroy has to remove.
  */
-const stride = 6;
+const stepStride = 6;
 const never = new Promise(() => {});
-const long = { timeout: 900_000 };
+const longTimeout = { timeout: 900_000 };
 
 /**
  * Kills the backend with SIGKILL after each step of each kind of run. It must then be possible to finish or destroy the
@@ -34,8 +34,11 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
     const { name } = lab;
     const deploy = lab.deploy(nodes);
 
-    /** Makes sure that there is a complete lab: the one of the previous test, otherwise a new one. */
-    async function formed(): Promise<void> {
+    /**
+     * Ensures that a complete lab exists. Reuses the lab of the previous test if possible, and otherwise deploys a new
+     * one.
+     */
+    async function ensureLab(): Promise<void> {
       if ((await lab.atRest()).length > 0) {
         const { state, nodes: found } = await lab.inspect();
         if (state === 'complete' && found.length === nodes) return;
@@ -54,58 +57,62 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
     const point = chosenPoint();
     if (point !== null) return killOnce(lab, nodes, point);
 
-    test('a deploy can be finished if it is killed after any step, and so can the finish itself', long, async () => {
-      const steps = new NewSteps();
-      await steps.killed(lab, deploy);
-      expect(steps.count).toBeGreaterThan(2);
-      await lab.expectHealthy(nodes);
-    });
+    test(
+      'a deploy can be finished if it is killed after any step, and so can the finish itself',
+      longTimeout,
+      async () => {
+        const steps = new StepwiseKiller();
+        await steps.killed(lab, deploy);
+        expect(steps.count).toBeGreaterThan(2);
+        await lab.expectHealthy(nodes);
+      },
+    );
 
-    test('adding and removing a node can be finished if they are killed after any step', long, async () => {
+    test('adding and removing a node can be finished if they are killed after any step', longTimeout, async () => {
       const last = `node-${nodes + 1}`;
-      await formed();
-      await killedAt(lab, 1, ['member', 'add', name]);
+      await ensureLab();
+      await killAtEvent(lab, 1, ['member', 'add', name]);
       await lab.atRest();
-      const added = new NewSteps();
+      const added = new StepwiseKiller();
       // If it was killed before there was a container, there is nothing to finish.
       await added.killed(lab, ['finish', name]);
       while (!(await lab.nodes()).includes(last)) await added.killed(lab, ['member', 'add', name]);
       await lab.expectHealthy(nodes + 1);
       const remove = ['member', 'remove', name, last, '--yes'];
-      const removed = new NewSteps();
+      const removed = new StepwiseKiller();
       while ((await lab.atRest()).includes(`${name}-${last}`)) await removed.killedOnce(remove);
       expect([added.count, removed.count]).not.toContain(0);
       await lab.expectHealthy(nodes);
     });
 
-    test('a lab can be finished if taking or restoring a snapshot is killed', long, async () => {
-      await formed();
-      // When the first node is paused, when the last one is, and when the first one resumes.
+    test('a lab can be finished if taking or restoring a snapshot is killed', longTimeout, async () => {
+      await ensureLab();
+      // Kill when the first node is paused, when the last node is paused, and when the first node resumes.
       for (const count of [1, nodes, nodes + 1]) {
-        await killedAt(lab, count, ['snapshot', 'take', name, 'killed']);
+        await killAtEvent(lab, count, ['snapshot', 'take', name, 'killed']);
         await done('finish', name);
         await lab.expectHealthy(nodes);
       }
       await lab.saved('then');
-      const steps = new NewSteps();
+      const steps = new StepwiseKiller();
       await steps.killed(lab, ['snapshot', 'restore', name, 'then', '--yes']);
       expect(steps.count).toBeGreaterThan(2);
       await lab.expectHealthy(nodes);
       await lab.expectAsSaved();
     });
 
-    test('a destroy also removes a snapshot that was killed just before', long, async () => {
-      await formed();
-      await killedAt(lab, nodes, ['snapshot', 'take', name, 'late']);
+    test('a destroy also removes a snapshot that was killed just before', longTimeout, async () => {
+      await ensureLab();
+      await killAtEvent(lab, nodes, ['snapshot', 'take', name, 'late']);
       await lab.destroyed();
       expect(await lab.engine.snapshots.list(name)).toEqual([]);
     });
 
     test(
       'a lab can be used and destroyed if the backend is killed while it observes, drills or destroys the lab',
-      long,
+      longTimeout,
       async () => {
-        await formed();
+        await ensureLab();
         const containers = (await lab.engine.list(name)).nodes.map(({ id }) => id);
         await killedAfter(0, somebodyInside(containers), 'events', name);
         await lab.expectHealthy(nodes);
@@ -121,16 +128,16 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
 
     test(
       'a deploy can be destroyed completely if it is killed at any event of the engine or after a step',
-      long,
+      longTimeout,
       async () => {
         expect(await lab.destroyed()).toEqual([]);
-        // The first events are those of networks, volumes, containers with their networks, and starts.
+        // The first events report the creation of networks, volumes and containers, and the start of the containers.
         for (let count = 1; count <= 12; count += acts) {
-          await killedAt(lab, count, deploy);
+          await killAtEvent(lab, count, deploy);
           await lab.atRest();
           expect([count, await lab.destroyed()]).toEqual([count, []]);
         }
-        for (let after = stride, steps = after; after <= steps; after += stride) {
+        for (let after = stepStride, steps = after; after <= steps; after += stepStride) {
           ({ steps } = await killedAfter(after, never, ...deploy));
           await lab.atRest();
           expect([after, await lab.destroyed()]).toEqual([after, []]);
@@ -141,34 +148,36 @@ export function killSuite({ recipe, nodes, acts }: Killable): void {
 }
 
 /** Runs a command and kills it at event number `count` of its lab. */
-async function killedAt(lab: KillLab, count: number, words: readonly string[]): Promise<void> {
+async function killAtEvent(lab: KillLab, count: number, args: readonly string[]): Promise<void> {
   const { came, stop } = lab.nthEvent(count);
-  await killedAfter(0, came, ...words);
+  await killedAfter(0, came, ...args);
   stop();
 }
 
 /**
  * Kills each command after its first step that no earlier command has completed, so that each one gets a step further.
  */
-class NewSteps {
+class StepwiseKiller {
   readonly #did = new Set<string>();
 
   get count(): number {
     return this.#did.size;
   }
 
-  /** Resolves to whether the command ended before it completed a new step. */
-  async killedOnce(words: readonly string[]): Promise<boolean> {
+  /**
+   * Runs a command and kills it after its first new step. Resolves to true if it exited before it completed a new step.
+   */
+  async killedOnce(args: readonly string[]): Promise<boolean> {
     const isNew = (title: string) => !this.#did.has(title) && this.#did.add(title).size > 0;
-    return (await killedAfter(isNew, never, ...words)).over;
+    return (await killedAfter(isNew, never, ...args)).over;
   }
 
-  /** Runs a command, then `finish` until the lab is complete. */
-  async killed(lab: KillLab, words: readonly string[]): Promise<void> {
-    let isOver = await this.killedOnce(words);
+  /** Runs a command, then `finish` until the lab is complete, killing each attempt after its first new step. */
+  async killed(lab: KillLab, args: readonly string[]): Promise<void> {
+    let isOver = await this.killedOnce(args);
     while (!isOver) {
       const isThere = (await lab.atRest()).length > 0;
-      isOver = await this.killedOnce(isThere ? ['finish', lab.name] : words);
+      isOver = await this.killedOnce(isThere ? ['finish', lab.name] : args);
     }
   }
 }
@@ -177,9 +186,9 @@ class NewSteps {
 async function killDrill(lab: KillLab, database: string, nodes: number): Promise<void> {
   const { name } = lab;
   const replicas = (await lab.inspect()).databases.find(({ id }) => id === database)?.replicas ?? [];
-  // Not the leader, because this test does not check failovers.
+  // Pause a follower, because this test does not check failovers.
   const target = replicas.find(({ leads }) => leads === false)?.node;
-  // With a single copy, there is nothing to drill.
+  // A database with a single replica has no follower to pause.
   if (target === undefined) return;
   const drill = ['drill', name, '--fault', 'pause', '--target', target];
   expect(await killedAfter((title) => title === `Pause ${target}`, never, ...drill)).toMatchObject({

@@ -3,14 +3,17 @@ import type { Client } from '../../shared/rpc/client.ts';
 import { keysFor } from '../../shared/walkthrough/terminal-keys.ts';
 import { until } from '../engine/until.ts';
 
-/** Milliseconds for one command. */
-const commandLimit = 150_000;
+/** The timeout for one command. */
+const commandTimeoutMs = 150_000;
 
-/** The terminals of a page: one on each node, used through the same calls as in the app. */
+/**
+ * Simulates a learner who types into a lab's terminals. Opens one terminal per node, with the same RPC calls as the
+ * app.
+ */
 export function learnerTerminals(client: Client, lab: string) {
   const opened = new Map<string, ReturnType<typeof attach>>();
   return {
-    /** Types a command with Enter, and resolves at the next prompt with the end of the terminal's text. */
+    /** Types a command and presses Enter. Resolves at the next prompt with the last part of the terminal's output. */
     async type(node: string, command: string): Promise<string> {
       const { terminalId } = await client.call('terminal.open', { lab, node, key: node, cols: 100, rows: 24 });
       const terminal = opened.get(terminalId) ?? attach(client, terminalId);
@@ -20,41 +23,42 @@ export function learnerTerminals(client: Client, lab: string) {
   };
 }
 
+/** Attaches to a terminal's stream, and counts shell prompts to detect when a typed command has finished. */
 function attach(client: Client, terminalId: string) {
-  const seen = { text: '', state: '', isNew: true, prompts: 0, hasRun: false };
+  const observed = { text: '', state: '', isNew: true, prompts: 0, hasRun: false };
   const commands = new ShellCommands(
-    () => () => (seen.hasRun = true),
-    () => (seen.prompts += 1),
+    () => () => (observed.hasRun = true),
+    () => (observed.prompts += 1),
   );
   const onData = (bytes: Uint8Array) => {
-    seen.text = `${seen.text}${Buffer.from(bytes).toString()}`.slice(-1500);
+    observed.text = `${observed.text}${Buffer.from(bytes).toString()}`.slice(-1500);
     commands.output(bytes);
     stream.ack(bytes.length);
   };
   const stream = client.stream(terminalId, onData, () => undefined);
   client.subscribe('terminal', { terminalId }, ({ state }) => {
-    seen.state = state;
-    seen.isNew ||= state !== 'open';
+    observed.state = state;
+    observed.isNew ||= state !== 'open';
   });
-  const wait = (isIt: () => boolean) =>
+  const wait = (condition: () => boolean) =>
     until(
-      () => (isIt() ? true : null),
-      () => seen,
-      commandLimit,
+      () => (condition() ? true : null),
+      () => observed,
+      commandTimeoutMs,
     );
   return {
     async type(command: string): Promise<string> {
-      await wait(() => seen.state === 'open');
+      await wait(() => observed.state === 'open');
       // The first prompt of a shell must not be taken for the end of the command.
-      if (seen.isNew) {
-        Object.assign(seen, { isNew: false, hasRun: false });
+      if (observed.isNew) {
+        Object.assign(observed, { isNew: false, hasRun: false });
         stream.write(Buffer.from('true\r'));
-        await wait(() => seen.hasRun && commands.isIdle);
+        await wait(() => observed.hasRun && commands.isIdle);
       }
-      const before = seen.prompts;
+      const before = observed.prompts;
       stream.write(Buffer.from(keysFor(command, true)));
-      await wait(() => seen.prompts > before);
-      return seen.text;
+      await wait(() => observed.prompts > before);
+      return observed.text;
     },
   };
 }

@@ -19,12 +19,12 @@ const packages = 'qemu-system-x86 qemu-system-modules-spice qemu-utils ovmf incu
 
 /** QEMU also emulates AMD's virtualisation, so this host has a KVM that works even if this computer has none. */
 const cpu = 'qemu64,+svm,+npt,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,model-id=QEMU TCG';
-const kernelWords =
+const kernelCommandLine =
   'console=ttyS0 quiet panic=-1 mitigations=off no_timer_check norandmaps tsc=reliable cryptomgr.notests init_on_alloc=0';
 
-const docker = (...words: readonly string[]) => promisify(execFile)('docker', words);
+const docker = (...args: readonly string[]) => promisify(execFile)('docker', args);
 
-/** The first program of the host. It prints a token, or ends the machine. */
+/** Returns the host's init script. It sets up Incus and prints a trust token. If it fails, the machine shuts down. */
 const setUp = (port: number) => `
 # Incus needs this command, which the image lacks.
 ln -s /lib/modules/quorate/bin/busybox /usr/local/sbin/modprobe
@@ -48,8 +48,8 @@ echo "token $(incus config trust add tests --restricted --projects tests --quiet
 wait`;
 
 /**
- * An Incus cluster of one host that can run one virtual machine: with two, the emulator crashes. In the first network
- * it has 10.99.0.1.
+ * An Incus cluster of one host that can run one virtual machine (with two, the emulator crashes). The host's address in
+ * the first lab network is 10.99.0.1.
  */
 export interface MachineHost {
   readonly token: string;
@@ -57,11 +57,12 @@ export interface MachineHost {
 }
 
 /**
- * The host is an emulated machine itself. Only its API can be reached, on a port of the loopback address. It runs in a
- * container of its own image, so that the version of QEMU is the same everywhere.
+ * Boots an Incus host for tests of labs in virtual machines. The host is itself an emulated machine, and only its API
+ * is reachable, on a loopback port. QEMU runs in a container of the host's image, so that its version is the same
+ * everywhere.
  */
 export async function openMachineHost(): Promise<MachineHost> {
-  const image = await hostImage(new AbortController().signal);
+  const image = await ensureHostImage(new AbortController().signal);
   const port = await freePort();
   const name = `quorate-test-host-${port}`;
   const settings = Object.entries({
@@ -73,13 +74,13 @@ export async function openMachineHost(): Promise<MachineHost> {
   const qemu = [
     ...['qemu-system-x86_64', '-nodefaults', '-display', 'none', '-no-reboot', '-serial', 'stdio'],
     ...['-machine', 'q35', '-accel', 'tcg', '-cpu', cpu, '-m', '4096', '-smp', '2'],
-    ...['-kernel', '/kit/vmlinuz', '-initrd', '/kit/boot.cpio', '-append', kernelWords],
+    ...['-kernel', '/kit/vmlinuz', '-initrd', '/kit/boot.cpio', '-append', kernelCommandLine],
     ...['-fw_cfg', 'name=opt/quorate/node,file=/settings'],
     ...['-drive', 'if=virtio,snapshot=on,file=/image/disk.qcow2'],
     ...['-drive', 'if=virtio,format=raw,readonly=on,file=/kit/kit.img'],
     ...['-drive', 'if=virtio,format=raw,cache=unsafe,file=/pool'],
     ...['-device', 'virtio-rng-pci', '-device', 'virtio-serial-pci'],
-    // The kit needs the port of its agent, although nobody connects.
+    // The guest's boot kit needs the serial port for its agent, although nothing connects to it.
     ...['-chardev', 'socket,id=agent,path=/agent,server=on,wait=off'],
     ...['-device', 'virtserialport,chardev=agent,name=quorate.agent'],
     ...['-nic', `user,model=virtio-net-pci,restrict=on,hostfwd=tcp:127.0.0.1:${port}-10.0.2.15:${port}`],
@@ -112,8 +113,11 @@ export async function openMachineHost(): Promise<MachineHost> {
   }
 }
 
-/** The node image of Incus with what it needs for virtual machines, and its disk. @returns its tag */
-async function hostImage(signal: AbortSignal): Promise<string> {
+/**
+ * Builds the host's image and disk if they are missing: the Incus node image plus the packages for virtual machines.
+ * @returns the image's tag
+ */
+async function ensureHostImage(signal: AbortSignal): Promise<string> {
   const engine = await openEngine();
   try {
     const images = new Images({ engine, resources: join(packageRoot, 'resources', 'images') });

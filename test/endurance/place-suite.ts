@@ -5,20 +5,20 @@ import { answer, inspected, quorate, startQuorate } from '../engine/quorate.ts';
 import { inNode, rowCommands } from '../engine/recipe-rows.ts';
 import { until } from '../engine/until.ts';
 
-/** A lab for another engine than the container engine. */
+/** A lab to test on an engine target other than the container engine. */
 export interface PlacedLab {
   readonly recipe: string;
   readonly nodes: number;
-  /** `KEY=VALUE` */
+  /** Recipe settings, each as `KEY=VALUE`. */
   readonly settings?: readonly string[];
-  /** Tests what is special about this lab. */
+  /** Runs additional checks that are specific to this lab. */
   readonly more?: (lab: string) => Promise<void>;
 }
 
-/** Runs the command line for as long as its own limits allow. */
-export async function run(...words: readonly string[]): Promise<void> {
-  const { exitCode, stderr } = await startQuorate(words).ended;
-  expect(exitCode, `quorate ${words.join(' ')}\n${stderr}`).toBe(0);
+/** Runs the command line and expects exit code 0. Only the command's own timeouts apply. */
+export async function run(...args: readonly string[]): Promise<void> {
+  const { exitCode, stderr } = await startQuorate(args).ended;
+  expect(exitCode, `quorate ${args.join(' ')}\n${stderr}`).toBe(0);
 }
 
 /** Repeats `inspect` until the view is as expected. */
@@ -31,7 +31,10 @@ export function seen(lab: string, isExpected: (view: LabView) => boolean): Promi
   );
 }
 
-/** `quorate logs` can read all logs of a node, and they have lines of the last hours. */
+/**
+ * Checks that `quorate logs` can read all logs of a node, and that they have timestamped lines from the last three
+ * hours.
+ */
 export async function expectLogsOf(lab: string, node: string): Promise<void> {
   const { exitCode, stdout, stderr } = await quorate('logs', lab, node, '--since', '3h', '--json');
   expect(exitCode, stderr).toBe(0);
@@ -40,7 +43,11 @@ export async function expectLogsOf(lab: string, node: string): Promise<void> {
   expect(new Set(timed.map((line) => line.node)), stderr).toEqual(new Set([node]));
 }
 
-/** Deploys each lab with `--on`, writes on one node, reads on another, reads its logs, and destroys it. */
+/**
+ * Registers a test for each lab. It deploys the lab with `--on`, writes on one node, reads on another, reads the logs,
+ * and destroys the lab.
+ * @param place the engine target, as given to `--on`
+ */
 export function testLabsOn(place: string, labs: readonly PlacedLab[]): void {
   for (const { recipe, nodes, settings = [], more } of labs) {
     const lab = `${place.replace(/:.*/, '')}-${recipe}-${process.pid % 1000}`;

@@ -10,49 +10,56 @@ import { sampled } from '../runner/sample.ts';
 import { subjectNamed, subjectNames } from '../troubles/subjects.ts';
 
 /**
- * Seconds in which a challenge must not solve itself. After a restart, it is the time of a failover if that is longer.
+ * How long the test waits to check that a challenge does not solve itself. After a restart, it waits for the recipe's
+ * failover time if that is longer.
  */
-const idle = 15;
+const idleSeconds = 15;
 
-/** Runs a line of a hint, as a learner's shell does. */
+/** Runs one line of a hint in a shell, as a learner would. */
 export const typeLine = (line: string) =>
   promisify(execFile)('sh', ['-c', `quorate() { "$NODE" "$CLI" "$@" </dev/null; }; ${line}`], {
     env: { ...process.env, ...ownState, NODE: process.execPath, CLI: cli },
     timeout: 300_000,
   });
 
-/** The result of `challenge check`, with its exit code. */
+/** Runs `quorate challenge check`, and returns its result with the exit code. */
 export async function check(lab: string): Promise<Challenge & { exitCode: number }> {
   const { exitCode, stdout, stderr } = await quorate('challenge', 'check', lab, '--json');
   expect(exitCode, stderr).toBeLessThan(2);
   return { ...(JSON.parse(stdout) as Challenge), exitCode };
 }
 
-/** A lab that could not be set up is gone already. */
+/** Destroys a challenge's lab. A missing lab is accepted, because a lab whose setup failed has already been removed. */
 export async function destroy(lab: string): Promise<void> {
   const { exitCode, stderr } = await quorate('destroy', lab);
   if (!stderr.includes('There is no lab')) expect(exitCode, stderr).toBe(0);
 }
 
-const challengesOf = (recipe: string, level: Level) =>
+const listChallenges = (recipe: string, level: Level) =>
   tasksOf(subjectNamed(recipe).troubles)[level].map((task, seed) => ({ recipe, level, seed, task }));
 
-/** A sample has one challenge of each level. The cases stage the same troubles, and the replay checks their hints. */
+/**
+ * The challenges to play. A sampled test run plays only one per level, because the trouble test cases stage the same
+ * troubles, and the replay tests check their hints.
+ */
 const chosenChallenges = levels.flatMap((level) =>
   sampled(
     level,
-    subjectNames.flatMap((recipe) => challengesOf(recipe, level)),
+    subjectNames.flatMap((recipe) => listChallenges(recipe, level)),
     ({ recipe, task }) => `${recipe} ${taskKey(task)}`,
   ),
 );
 
-/** A test for each challenge of a recipe. */
+/**
+ * Registers a test for each chosen challenge of a recipe. It checks that the challenge does not solve itself, and that
+ * the commands of the third hint solve it.
+ */
 export function playChallenges(name: string): void {
-  const failover = subjectNamed(name).tested.canary!.failover;
-  const own = chosenChallenges.filter(({ recipe }) => recipe === name);
-  if (own.length === 0) return test.skip(`the sample has no challenge of ${name}`);
+  const failoverSeconds = subjectNamed(name).tested.canary!.failover;
+  const recipeChallenges = chosenChallenges.filter(({ recipe }) => recipe === name);
+  if (recipeChallenges.length === 0) return test.skip(`the sample has no challenge of ${name}`);
   beforeAll(buildCli, 300_000);
-  for (const { level, seed, task } of own)
+  for (const { level, seed, task } of recipeChallenges)
     test(`${name}, ${level}: ${taskKey(task)}`, { timeout: 600_000, tags: ['independent'] }, async () => {
       const lab = `play-${level}-${seed}-${process.pid}`;
       onTestFinished(() => destroy(lab), 120_000);
@@ -66,21 +73,21 @@ export function playChallenges(name: string): void {
       });
 
       if (level !== 'easy') await typeLine(`quorate restart ${lab} --force`);
-      await sleep((level === 'easy' ? idle : Math.max(idle, failover)) * 1000);
+      await sleep((level === 'easy' ? idleSeconds : Math.max(idleSeconds, failoverSeconds)) * 1000);
       expect(await check(lab), level === 'easy' ? 'after waiting' : 'after a restart').toMatchObject({ exitCode: 1 });
 
       await answer('challenge', 'hint', lab);
       await answer('challenge', 'hint', lab);
       const { hints, report } = await answer<Challenge>('challenge', 'hint', lab);
-      const told = [report, ...hints.flatMap(({ lines }) => lines)].join('\n');
-      if (process.env['SHOW_HINTS'] !== undefined) process.stdout.write(`${lab}\n${told}\n\n`);
+      const hintText = [report, ...hints.flatMap(({ lines }) => lines)].join('\n');
+      if (process.env['SHOW_HINTS'] !== undefined) process.stdout.write(`${lab}\n${hintText}\n\n`);
       for (const line of hints[2]!.lines) await typeLine(line);
-      const until = Date.now() + (30 + failover) * 1000;
+      const deadlineAt = Date.now() + (30 + failoverSeconds) * 1000;
       let last = await check(lab);
-      while (last.exitCode !== 0 && Date.now() < until) last = await check(lab);
+      while (last.exitCode !== 0 && Date.now() < deadlineAt) last = await check(lab);
       const unmet = last.goals.filter(({ isMet }) => isMet !== true);
       if (unmet.length > 0) await quorate('challenge', 'give-up', lab);
-      expect(unmet, unmet.length === 0 ? '' : `${told}\n${(await quorate('inspect', lab)).stdout}`).toEqual([]);
+      expect(unmet, unmet.length === 0 ? '' : `${hintText}\n${(await quorate('inspect', lab)).stdout}`).toEqual([]);
       expect(last.state).toBe('solved');
       expect(taskKey(last.ending!.causes)).toBe(taskKey(task));
     });

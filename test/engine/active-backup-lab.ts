@@ -5,14 +5,15 @@ import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 
 export const kind = 'ovn-active-backup';
 
-/** A lab of active-backup, with helpers for its tests. */
+/** A lab of the OVN active-backup recipe, with helpers for its tests. */
 export interface ActiveBackupLab extends ByHandLab {
   /** Waits until one server is active and all others have its rows. */
   healthy(): Promise<unknown>;
-  /** Sorted names of the logical switches in a node's own copy. */
+  /** Returns the sorted names of the logical switches in a node's own replica. */
   switches(node: string): Promise<readonly string[]>;
 }
 
+/** Opens the test fixture for an OVN active-backup lab. */
 export async function openActiveBackup(name: string): Promise<ActiveBackupLab> {
   const lab = await openByHand(name, ovnActiveBackup);
   return {

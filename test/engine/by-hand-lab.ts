@@ -7,14 +7,14 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { RunView } from '../../shared/model/run.ts';
 import { openLab, type OpenLab } from './recipe-suite-lab.ts';
 
-/** Who is active for a database, and which backups follow. */
+/** The nodes that are active for a database, the backups that follow, and the database's quorum state. */
 export interface Roles {
   readonly active: readonly string[];
   readonly follow: readonly string[];
   readonly state: string;
 }
 
-/** A lab where somebody promotes by hand, with helpers for its tests. */
+/** A test fixture for a lab without automatic failover, in which the user promotes a replica manually. */
 export interface ByHandLab {
   readonly open: OpenLab;
   act(node: string, action: Parameters<typeof actOnNode>[3]): Promise<void>;
@@ -26,10 +26,11 @@ export interface ByHandLab {
   /** Runs a command on a node and returns its output. @throws if it fails */
   on(node: string, ...words: string[]): Promise<string>;
   action(id: string, node?: string, settings?: Record<string, string | boolean>): Promise<RunView>;
-  /** @param id of a database; the first one if it is missing */
+  /** Returns the current roles in a database. @param id the database's id; defaults to the first database */
   roles(id?: string): Promise<Roles>;
 }
 
+/** Opens the test fixture for a lab of a recipe with manual failover. */
 export async function openByHand(name: string, recipe: Recipe): Promise<ByHandLab> {
   const open = await openLab(name, recipe.image, new Map([[recipe.info.kind, recipe]]));
   const { engine, labs } = open;
@@ -49,8 +50,8 @@ export async function openByHand(name: string, recipe: Recipe): Promise<ByHandLa
     all: (action) => actOnLab({ engine, labs }, name, action),
     warned: (code) =>
       waitFor((view) => {
-        const all = view.warnings.map((one) => (one.node === undefined ? one.code : `${one.code} ${one.node}`));
-        return all.includes(code) ? null : `warnings: ${all.join(', ')}`;
+        const warnings = view.warnings.map((one) => (one.node === undefined ? one.code : `${one.code} ${one.node}`));
+        return warnings.includes(code) ? null : `warnings: ${warnings.join(', ')}`;
       }),
     action: (id, node, settings = {}) =>
       open.done(open.runs.action(name, { action: id, ...(node === undefined ? {} : { node }), settings })),

@@ -23,18 +23,18 @@ const readEvents = (stdout: string) =>
     .split('\n')
     .map((line) => JSON.parse(line) as LabEvent);
 
-/** What is expected of a lab with one node. */
+/** What the command-line suite expects of a recipe's single-node lab. */
 export interface CliLab {
   readonly recipe: string;
-  /** One of its settings that can be `false`. */
+  /** The key of a recipe setting that can be `false`. */
   readonly key: string;
-  /** Of the node in each database. */
+  /** The node's role in each database. */
   readonly roles: readonly string[];
-  /** Names of its objects, without that of the lab. */
+  /** The names of the lab's engine objects, without the lab name as prefix. */
   readonly parts: readonly string[];
 }
 
-/** Uses the commands of `quorate` on one lab, from its deploy to its end. */
+/** Registers tests that run the `quorate` commands on one lab in sequence, from deploy to destroy. */
 export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   const settings = { [key]: false };
   const folder = mkdtempSync(join(tmpdir(), 'cli-lab-'));
@@ -67,8 +67,8 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
   });
 
   it('is listed, and inspected as complete, with a leader for each database', async () => {
-    const all = await answer<LabSummary[]>('list');
-    expect(all.find((one) => one.name === lab)).toMatchObject({ recipe, nodes: [{ name: 'node-1' }] });
+    const labs = await answer<LabSummary[]>('list');
+    expect(labs.find((one) => one.name === lab)).toMatchObject({ recipe, nodes: [{ name: 'node-1' }] });
     const view = await inspected(lab);
     expect(view).toMatchObject({ name: lab, state: 'complete', request: { nodes: 1, settings } });
     const leads = view.databases.map((database) => database.replicas.map((replica) => replica.leads));
@@ -132,7 +132,7 @@ export function testCliLab({ recipe, key, roles, parts }: CliLab): void {
     expect(stdout).not.toContain('sleep 4711');
   });
 
-  // Takes long, because three times it waits 10 s for a node that does not respond.
+  // This test is slow, because it waits three times for 10 s for an unresponsive node.
   it('can be paused, disconnected, killed, stopped and started, also twice in a row, and refuses impossible actions', async () => {
     const node = async () => (await inspected(lab)).nodes[0];
     await answer('pause', lab, 'node-1');

@@ -3,9 +3,10 @@ import type { FoundNode } from '../../electron/engines/found.ts';
 import type { NetworkSpec, NodeSpec } from '../../electron/engines/specs.ts';
 import type { Subject, SubjectSource } from './subjects.ts';
 
+/** An abort signal that never fires. */
 export const { signal } = new AbortController();
 
-/** The lab used by the engine contract: two networks, and nodes of a small image. */
+/** The lab that the engine contract tests use: two networks, and nodes of a small image. */
 export class ContractLab {
   readonly lab: string;
   readonly mgmt: string;
@@ -22,7 +23,7 @@ export class ContractLab {
     return this.source.name;
   }
 
-  /** First two bytes of its subnets. */
+  /** The first two bytes of the lab's subnets, e.g. `10.214`. */
   get net(): string {
     return this.source.net;
   }
@@ -31,12 +32,15 @@ export class ContractLab {
     return this.#opened().engine;
   }
 
-  /** How many times as long as on Docker anything may take. */
+  /** The factor by which operations on this engine may take longer than on Docker. */
   get timeoutFactor(): number {
     return this.engine.traits.timeoutFactor ?? 1;
   }
 
-  /** How a node's first process ended, as far as the engine tells: Incus does not. */
+  /**
+   * Returns the exit code that the engine should report for a node's init process: `code`, or null on Incus, which
+   * reports none.
+   */
   exitCode(code: number): number | null {
     return this.engineName === 'incus' ? null : code;
   }
@@ -55,10 +59,11 @@ export class ContractLab {
     await this.#subject?.close();
   }
 
-  network(role: string, third: number, internal = false): NetworkSpec {
+  /** Returns the specification of one of the lab's networks, given the third byte of its /24 subnet. */
+  network(role: string, thirdByte: number, internal = false): NetworkSpec {
     const { lab, net } = this;
     const labels = { 'io.quorate.test': 'yes' };
-    return { name: `${lab}-${role}`, lab, role, subnet: `${net}.${third}.0/24`, internal, labels };
+    return { name: `${lab}-${role}`, lab, role, subnet: `${net}.${thirdByte}.0/24`, internal, labels };
   }
 
   spec(node: string, change: Partial<NodeSpec> = {}): NodeSpec {
@@ -80,12 +85,13 @@ export class ContractLab {
     };
   }
 
+  /** Creates the lab's management and underlay networks. */
   async twoNetworks({ isUnderlayInternal = true } = {}): Promise<void> {
     await this.engine.networks.create(this.network('mgmt', 31), signal);
     await this.engine.networks.create(this.network('underlay', 32, isUnderlayInternal), signal);
   }
 
-  /** A node as the engine lists it. */
+  /** Returns a node as the engine lists it. @throws if it is not listed */
   async found(id: string): Promise<FoundNode> {
     const node = (await this.engine.list(this.lab)).nodes.find((each) => each.id === id);
     if (node === undefined) throw new Error('The node is not listed.');

@@ -7,19 +7,22 @@ import { testNetworks } from './network-contract.ts';
 import { testSnapshots } from './snapshot-contract.ts';
 import type { SubjectSource } from './subjects.ts';
 
-/** What every engine must do, including the fake one. Tests that need a real engine are in node-contract.ts. */
+/**
+ * Registers the engine contract: the tests that every engine must pass, including the fake one. Tests that need a real
+ * engine are in node-contract.ts.
+ */
 export function testContract(source: SubjectSource): void {
-  const at = new ContractLab(source);
-  beforeAll(() => at.open());
-  afterAll(() => at.close());
+  const fixture = new ContractLab(source);
+  beforeAll(() => fixture.open());
+  afterAll(() => fixture.close());
 
   it('reports that it is ready', async () => {
-    expect(await at.engine.health()).toMatchObject({ state: 'ready', engine: source.name, fix: '' });
+    expect(await fixture.engine.health()).toMatchObject({ state: 'ready', engine: source.name, fix: '' });
   });
 
-  testNetworks(at);
-  testLife(at);
-  testData(at);
-  testSnapshots(at);
-  testCommands(at);
+  testNetworks(fixture);
+  testLife(fixture);
+  testData(fixture);
+  testSnapshots(fixture);
+  testCommands(fixture);
 }

@@ -19,14 +19,17 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { cli, ownState, quorate, startQuorate } from './quorate.ts';
 
-/** The output of a command that has to succeed. */
-export async function must(...words: string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await quorate(...words);
+/** Runs the command line, expects exit code 0, and returns stdout. */
+export async function must(...args: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await quorate(...args);
   expect(exitCode, stderr).toBe(0);
   return stdout;
 }
 
-/** A user's folder for the present suite, with a shell in which `quorate` is a command. */
+/**
+ * Sets up a temporary working folder for the current suite. `at` returns a path in it, and `bash` runs a script there
+ * with `quorate` on the PATH.
+ */
 export function userFolder() {
   let folder = '';
   const at = (...names: string[]) => join(folder, ...names);
@@ -46,16 +49,16 @@ export function userFolder() {
 }
 type UserFolder = ReturnType<typeof userFolder>;
 
-/** Starts `quorate forward` until the end of the test, and resolves when it listens. */
-export async function openForward(...words: readonly string[]) {
-  const { child, ended } = startQuorate(['forward', ...words]);
+/** Starts `quorate forward`, which runs until the test ends. Resolves once it is listening. */
+export async function openForward(...args: readonly string[]) {
+  const { child, ended } = startQuorate(['forward', ...args]);
   onTestFinished(async () => void (child.kill('SIGINT'), await ended));
   const [line] = await Promise.race([once(child.stdout, 'data'), ended.then(({ stderr }) => [stderr])]);
   expect(String(line)).toMatch(/^127\.0\.0\.1:\d+\n$/);
   return { port: Number(String(line).split(':')[1]), child, ended };
 }
 
-/** Types the commands that `inspect` prints for a connection, and returns their output. */
+/** Runs the commands that `inspect` prints under "To connect to <title>", and returns their output. */
 export async function connectTo(lab: string, { bash }: UserFolder, title: string, input = ''): Promise<string> {
   const block = (await must('inspect', lab)).split('\n\n').find((text) => text.startsWith(`To connect to ${title},`));
   const [, forward = '', ...commands] = (block ?? expect.fail(`No way to ${title}.`)).split('\n');
@@ -66,7 +69,7 @@ export async function connectTo(lab: string, { bash }: UserFolder, title: string
   return output;
 }
 
-/** The tests of `cp` for every engine. */
+/** Registers the tests of `quorate cp` that run on every engine. */
 export function copyCases(lab: string, { at }: UserFolder): void {
   const sh = (line: string) => must('exec', '-n', lab, 'node-1', '--', 'sh', '-c', line);
 
@@ -95,7 +98,7 @@ export function copyCases(lab: string, { at }: UserFolder): void {
     appendFileSync(at('hosts'), '# mine\n');
     await must('cp', lab, at('hosts'), 'node-1:/etc/hosts');
     expect(await sh('tail -n 1 /etc/hosts')).toBe('# mine\n');
-    // There is room for the draft, but not for the file beside it.
+    // The disk has space for the temporary upload, but not for the target file as well.
     writeFileSync(at('four'), randomBytes(4 * 2 ** 20));
     await sh(
       'mkdir /run/full; cd /run/full; echo old >a; ln a b; fallocate -l $(($(df --output=avail . | tail -n 1) - 6000))K filler',

@@ -1,18 +1,18 @@
 import type { Engine } from '../../electron/engines/engine.ts';
 import type { Attached } from '../../electron/engines/node-access.ts';
 
-/** Time between two rounds of writes, in ms. */
-const pace = 100;
+/** The interval between two rounds of writes. */
+const writeIntervalMs = 100;
 
 /**
- * A simple client of OVSDB (JSON-RPC, RFC 7047). Every 100 ms it opens a new connection to each server (the arguments,
- * as `ADDRESS:PORT`) and changes one value. It prints when each round began (`r`) and when a write was acknowledged
- * (`a`), in milliseconds since 1970. These times are taken in the node, so the container engine cannot delay them. All
- * containers share the clock of this process.
+ * A minimal OVSDB client in Perl (JSON-RPC, RFC 7047). Every 100 ms it opens a new connection to each server (the
+ * arguments, as `ADDRESS:PORT`) and changes one value. It prints when each round began (`r`) and when a write was
+ * acknowledged (`a`), in milliseconds since 1970. These times are taken in the node, so the container engine cannot
+ * delay them. All containers share the clock of this process.
  *
- * It gives up a connection after one second. It writes to all servers because a follower can take a second longer than
- * the leader: after a pause, it repeats a write that it had forwarded to the paused server only when that connection
- * breaks.
+ * A connection times out after one second. The client writes to all servers because a follower can take a second longer
+ * than the leader: after a pause, it repeats a write that it had forwarded to the paused server only when that
+ * connection breaks.
  */
 const client = String.raw`
 use strict; use Socket; use Fcntl; $| = 1; $SIG{PIPE} = 'IGNORE';
@@ -35,13 +35,19 @@ while (1) {
   @open = grep { $_->{at} > $now - 1000 } @open;
 }`;
 
-/** The last write before an outage or the first one after it: when it was, and how late the witness wrote around it. */
+/**
+ * The last write before an outage or the first one after it: its timestamp, and how many milliseconds late the witness
+ * wrote around it.
+ */
 export interface Edge {
   readonly at: number;
   readonly late: number;
 }
 
-/** Measures the same outage as a drill, and shares no code with it. */
+/**
+ * An independent client that measures the same outage as a drill, to verify the drill's times. It shares no code with
+ * the drill.
+ */
 export class Witness {
   readonly #acknowledged: number[] = [];
   readonly #rounds: number[] = [];
@@ -53,7 +59,7 @@ export class Witness {
     });
   }
 
-  /** @param servers e.g. `172.28.31.11:6641` */
+  /** Starts a witness in a node. @param servers e.g. `172.28.31.11:6641` */
   static async in(engine: Engine, nodeId: string, servers: readonly string[]): Promise<Witness> {
     return new Witness(await engine.attach(nodeId, ['perl', '-e', client, ...servers], { tty: false }));
   }
@@ -63,17 +69,17 @@ export class Witness {
   }
 
   /**
-   * The writes around the longest gap that the fault can have caused. Such a gap ends after the fault was ordered, and
-   * begins before or right after it took effect. Later gaps are delays of the witness itself, and can be as long as a
-   * short outage.
-   * @param ordered when the fault was ordered, in milliseconds since 1970
-   * @param done when it had taken effect
+   * Returns the writes around the longest gap that the fault can have caused. Such a gap ends after the fault was
+   * requested, and begins before or right after it took effect. Later gaps are delays of the witness itself, and can be
+   * as long as a short outage.
+   * @param requestedAt when the fault was requested, in milliseconds since 1970
+   * @param effectiveAt when it had taken effect
    */
-  gap(ordered: number, done: number): { readonly last: Edge; readonly first: Edge } {
+  gap(requestedAt: number, effectiveAt: number): { readonly last: Edge; readonly first: Edge } {
     let longest = { last: 0, first: 0 };
     for (const [index, first] of this.#acknowledged.entries()) {
       const last = this.#acknowledged[index - 1];
-      if (last === undefined || first <= ordered || last > done + pace) continue;
+      if (last === undefined || first <= requestedAt || last > effectiveAt + writeIntervalMs) continue;
       if (first - last > longest.first - longest.last) longest = { last, first };
     }
     const { last, first } = longest;
@@ -84,12 +90,15 @@ export class Witness {
     return this.attached.kill();
   }
 
-  /** How late the rounds around that moment were, in ms. The witness cannot measure more exactly. */
+  /** Returns the longest delay of the rounds around a period, in ms. This limits the precision of the witness. */
   #late(from: number, to: number): number {
-    const before = this.#rounds.findLastIndex((round) => round <= from - pace);
+    const before = this.#rounds.findLastIndex((round) => round <= from - writeIntervalMs);
     const after = this.#rounds.findIndex((round) => round > to);
-    const near = this.#rounds.slice(Math.max(0, before), after < 0 ? undefined : after + 1);
-    return Math.max(0, ...near.slice(1).map((round, index) => round - (near[index] ?? round) - pace));
+    const nearbyRounds = this.#rounds.slice(Math.max(0, before), after < 0 ? undefined : after + 1);
+    return Math.max(
+      0,
+      ...nearbyRounds.slice(1).map((round, index) => round - (nearbyRounds[index] ?? round) - writeIntervalMs),
+    );
   }
 }
 
@@ -111,24 +120,24 @@ while (1) {
   $without = $before if !$has; $had = $has; select undef, undef, undef, 0.05;
 }`;
 
-/** An address arrived on a node after `after` and before `before`. */
+/** The arrival of an address on a node, at some time between the timestamps `after` and `before`. */
 export interface Arrival {
   readonly node: string;
   readonly after: number;
   readonly before: number;
 }
 
-/** Measures when an address arrives on a node, by repeated checks. */
+/** Measures when an IP address arrives on a node, by polling in each node. */
 export class AddressWitness {
   readonly #arrivals: Arrival[] = [];
 
   private constructor(private readonly attached: readonly Attached[]) {}
 
-  /** @param nodes IDs in the engine by name @param address e.g. `172.28.4.100` */
+  /** Starts polling in all given nodes. @param nodes engine IDs by node name @param address e.g. `172.28.4.100` */
   static async in(engine: Engine, nodes: ReadonlyMap<string, string>, address: string): Promise<AddressWitness> {
-    const all = [...nodes];
+    const nodeEntries = [...nodes];
     const attached = await Promise.all(
-      all.map(([, id]) => engine.attach(id, ['perl', '-e', addressPoller, address], { tty: false })),
+      nodeEntries.map(([, id]) => engine.attach(id, ['perl', '-e', addressPoller, address], { tty: false })),
     );
     const witness = new AddressWitness(attached);
     for (const [index, one] of attached.entries()) {
@@ -136,7 +145,7 @@ export class AddressWitness {
       eachLine(one, (line) => {
         const [what, time] = line.split(' ');
         if (what === 'n') after = Number(time);
-        else witness.#arrivals.push({ node: all[index]?.[0] ?? '', after, before: Number(time) });
+        else witness.#arrivals.push({ node: nodeEntries[index]?.[0] ?? '', after, before: Number(time) });
       });
     }
     return witness;
@@ -152,10 +161,10 @@ export class AddressWitness {
 }
 
 function eachLine(attached: Attached, onLine: (line: string) => void): void {
-  let rest = '';
+  let partialLine = '';
   attached.onData((bytes) => {
-    const lines = (rest + new TextDecoder().decode(bytes)).split('\n');
-    rest = lines.pop() ?? '';
+    const lines = (partialLine + new TextDecoder().decode(bytes)).split('\n');
+    partialLine = lines.pop() ?? '';
     for (const line of lines) onLine(line);
   });
 }

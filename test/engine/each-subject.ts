@@ -1,7 +1,10 @@
 import { describe, it } from 'vitest';
 import type { SubjectSource } from './subjects.ts';
 
-/** Defines the same tests for each engine. For one that this machine does not have, a skipped test says so. */
+/**
+ * Registers the same tests for each engine under test. An engine that this machine does not have gets one skipped test,
+ * which gives the reason.
+ */
 export function eachSubject(sources: readonly SubjectSource[], define: (source: SubjectSource) => void): void {
   for (const source of sources) {
     describe(`on ${source.name}`, () => {

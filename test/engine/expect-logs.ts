@@ -4,8 +4,8 @@ import { recipes } from '../../electron/products/index.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 
 /**
- * Every node has lines in its logs, all can be read, and their times are those of the last hour.
- * @param empty logs of the recipe, and nodes, that have no lines in a healthy lab
+ * Checks that all logs of a lab can be read, and that every node and every log file has lines from the last hour.
+ * @param empty the log files and nodes that have no lines in a healthy lab
  */
 export async function expectLogs({ engine, labs, name, nodes }: OpenLab, empty: readonly string[] = []): Promise<void> {
   const logs = new LabLogs({ engine, labs, recipes }, { lab: name });

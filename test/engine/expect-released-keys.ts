@@ -5,8 +5,11 @@ import { missingKeys } from '../released/missing-keys.ts';
 import { printedFor } from '../released/recordings.ts';
 import type { OpenLab } from './recipe-suite-lab.ts';
 
-/** Usage is only measured while a lab is watched, and the others depend on the moment or on the engines in use. */
-const passing = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli|unsettled)|\.(asking|lag\.seconds:)/;
+/**
+ * Matches the keys that may be absent. Usage is only measured while a lab is watched, and the other keys depend on
+ * timing or on the engines in use.
+ */
+const optionalKeyPattern = /^(nodes\[]\.usage[.:]|warnings\[]|place|cli|unsettled)|\.(asking|lag\.seconds:)/;
 
 /**
  * Checks that `inspect --json` of a lab that was just deployed has every key that the releases printed for its recipe.
@@ -17,7 +20,7 @@ export async function expectReleasedKeys({ labs, name }: OpenLab): Promise<void>
     const released = printedFor('inspect', view.request.recipe);
     expect(released).not.toEqual([]);
     return missingKeys(released, JSON.parse(jsonOf('inspect', inspectionOf(view)))).filter(
-      (line) => !passing.test(line),
+      (line) => !optionalKeyPattern.test(line),
     );
   };
   await expect.poll(missing, { timeout: 60_000, interval: 1000 }).toEqual([]);

@@ -8,8 +8,8 @@ import { buildCli, quorate } from './quorate.ts';
 import { inNode, rowCommands } from './recipe-rows.ts';
 
 /**
- * A lab of a shipped recipe folder for the tests of one file, through the command line. The tests deploy it, and it is
- * destroyed after them.
+ * Returns helpers that drive a lab of a shipped recipe folder through the command line, for the tests of one file. The
+ * tests deploy the lab, and it is destroyed after them.
  */
 export function folderLab(recipe: string, purpose: string) {
   const name = `${recipe}-${purpose}-${process.pid}`;
@@ -18,12 +18,14 @@ export function folderLab(recipe: string, purpose: string) {
   afterAll(() => quorate('destroy', name, '--yes'), 120_000);
   return {
     name,
-    /** Runs a verb with the name of the lab, which must succeed. */
-    do: (verb: string, ...words: readonly string[]) => run(...verb.split(' '), name, ...words),
-    /** The same for one that the guard must refuse with these words. */
-    refuses: async (why: string, verb: string, ...words: readonly string[]) => {
-      const { exitCode, stderr } = await quorate(...verb.split(' '), name, ...words);
-      expect([exitCode, stderr], `${verb} ${words.join(' ')}`).toEqual([
+    /** Runs a `quorate` verb on the lab, and expects it to succeed. */
+    do: (verb: string, ...args: readonly string[]) => run(...verb.split(' '), name, ...args),
+    /**
+     * Runs a verb on the lab, and expects the guard to refuse it because data would be lost, with `why` in its message.
+     */
+    refuses: async (why: string, verb: string, ...args: readonly string[]) => {
+      const { exitCode, stderr } = await quorate(...verb.split(' '), name, ...args);
+      expect([exitCode, stderr], `${verb} ${args.join(' ')}`).toEqual([
         2,
         expect.stringMatching(`Data would be lost.*${why}`),
       ]);
@@ -31,13 +33,13 @@ export function folderLab(recipe: string, purpose: string) {
     on: (node: string, line: string) => inNode(name, node, line),
     write: (node: string, row: string) => inNode(name, node, write(row)),
     rows: async (node: string) => (await inNode(name, node, read)).split(/\s+/).map((key) => key.replace('rows/', '')),
-    /** Waits for a headline. */
+    /** Waits until the lab has this headline. */
     says: (headline: string) => seen(name, (view) => verdictOf(view, view.at).text === headline),
     healthy: () => seen(name, (view) => verdictOf(view, view.at).healthy),
-    /** The names of etcd's voters, as etcd itself lists them. */
+    /** Returns the names of etcd's voters, as etcd itself lists them. */
     voters: async (node: string) =>
       (await inNode(name, node, "etcdctl member list | awk -F', ' '$6 == \"false\" { print $3 }' | sort")).split('\n'),
-    /** The report of an experiment, which ends with 1 if writes were lost. */
+    /** Runs an experiment and returns its report. The exit code is not checked, because it is 1 if writes were lost. */
     experiment: async (id: string) => {
       const { stdout, stderr } = await quorate('experiment', name, id, '--json');
       expect(stdout, stderr).not.toBe('');
@@ -52,5 +54,6 @@ export function folderLab(recipe: string, purpose: string) {
   };
 }
 
+/** Returns the node of the first database's responding leader, or `no leader`. */
 export const leaderIn = ({ databases }: LabView): string =>
   databases[0]?.replicas.find(({ leads, answers }) => leads === true && answers)?.node ?? 'no leader';

@@ -15,10 +15,11 @@ const needs: readonly Need[] = [
 ];
 
 /**
- * What a machine has and a container lacks: cgroups that can be written, and tun devices for all users. The daemon
- * reads both when it starts. Without the route, it asks no server on the internet.
+ * A script that gives a container what a real host has: writable cgroups, and tun devices for all users. The daemon
+ * reads both when it starts. The script also deletes the default route, so that the daemon contacts no server on the
+ * internet.
  */
-const likeMachine = `
+const hostSetupScript = `
 ip route del default
 chmod 0666 /dev/net/tun
 mount --make-rshared /
@@ -28,7 +29,7 @@ done
 until sv status incus > /dev/null; do sleep 0.1; done
 sv -w 30 restart incus`;
 
-/** Networks for labs, as `docs/engines.md` makes them. Their names are those of interfaces. */
+/** The networks for labs, created as `docs/engines.md` describes. Their names are also interface names. */
 const bridges = ['lab1', 'lab2', 'lab3', 'lab4'] as const;
 
 const project = 'tests';
@@ -37,11 +38,11 @@ const project = 'tests';
 export class IncusCluster {
   private constructor(
     readonly hosts: LxdNodes,
-    /** For `XDG_STATE_HOME`: the folder with the access to this cluster. */
+    /** The value for `XDG_STATE_HOME`: the folder that stores the credentials for this cluster. */
     readonly stateHome: string,
   ) {}
 
-  /** @param net first three bytes of the subnet of its hosts */
+  /** Creates the hosts and forms the cluster. @param net the first three bytes of the hosts' subnet */
   static async open(net: string): Promise<IncusCluster> {
     const hosts = await LxdNodes.open('incus', net, false);
     const cluster = new IncusCluster(hosts, await mkdtemp(join(tmpdir(), 'incus-')));
@@ -56,11 +57,11 @@ export class IncusCluster {
 
   async #form(): Promise<void> {
     const { hosts } = this;
-    const all = [1, 2, 3];
+    const hostNumbers = [1, 2, 3];
     await Promise.all(
-      all.map(async (k) => {
+      hostNumbers.map(async (k) => {
         await hosts.add(k, { needs, memoryMiB: 1024, pids: 4096 });
-        await hosts.ok(k, likeMachine);
+        await hosts.ok(k, hostSetupScript);
         await hosts.ready(k);
       }),
     );
@@ -68,15 +69,15 @@ export class IncusCluster {
     for (const k of [2, 3]) await hosts.join(k);
     const networks = bridges.map((name, index) =>
       [
-        ...all.map((k) => `incus network create ${name} --target node-${k}`),
+        ...hostNumbers.map((k) => `incus network create ${name} --target node-${k}`),
         `incus network create ${name} ipv4.address=none ipv6.address=none bridge.mtu=1450 tunnel.lab.protocol=vxlan \\
           tunnel.lab.id=${100 + index} tunnel.lab.group=239.9.0.1 tunnel.lab.interface=eth0`,
       ].join(' && '),
     );
-    // Btrfs does not copy an image for each node. Not every kernel has it.
+    // Prefer Btrfs, which does not copy the image for each node. Not every kernel supports it.
     const hasBtrfs = (await hosts.run(1, 'grep -qw btrfs /proc/filesystems && losetup --find')).exitCode === 0;
     const pool = `incus storage create labs ${hasBtrfs ? 'btrfs' : 'dir'}`;
-    await hosts.ok(1, [...all.map((k) => `${pool} --target node-${k}`), pool].join(' && '));
+    await hosts.ok(1, [...hostNumbers.map((k) => `${pool} --target node-${k}`), pool].join(' && '));
     await hosts.ok(
       1,
       [
@@ -89,12 +90,12 @@ export class IncusCluster {
     );
   }
 
-  /** A new token for the project. */
+  /** Creates a trust token that is restricted to a project. */
   token(name: string, of = project): Promise<string> {
     return this.hosts.ok(1, `incus config trust add ${name} --restricted --projects ${of} --quiet`);
   }
 
-  /** Adds the cluster, as `quorate remote add` does, for this test only. */
+  /** Registers the cluster as `quorate remote add` does, but in the test's own state folder. */
   async addRemote(name: string, of = project): Promise<Remote> {
     const remotes = new Remotes({ platform: 'linux', env: { XDG_STATE_HOME: this.stateHome }, home: '/' });
     return (await addRemote(remotes, { name, token: await this.token(name, of) })).remote;
@@ -110,7 +111,7 @@ export class IncusCluster {
   }
 }
 
-/** For the engine contract. */
+/** Provides the Incus engine on such a cluster to the engine contract tests. */
 export const incusCluster: SubjectSource = {
   name: 'incus',
   net: '10.214',

@@ -11,14 +11,17 @@ import { until } from './until.ts';
 
 const run = promisify(execFile);
 
+/** The result of running a command that was to be killed. */
 export interface Killed {
   /** Number of steps in the run; 0 if it reported none. */
   readonly steps: number;
-  /** The command ended before it could be killed. */
+  /** True if the command exited before it could be killed. */
   readonly over: boolean;
 }
 
-/** A step as the command line reports it, e.g. `✓ 3/6 Start 3 nodes  1.3 s`. Those of a trial have no total. */
+/**
+ * Matches a step as the command line reports it, e.g. `✓ 3/6 Start 3 nodes  1.3 s`. The steps of a trial have no total.
+ */
 const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
 
 /**
@@ -29,14 +32,14 @@ const stepLine = /^\S (\d+)(?:\/(\d+))? (.*?)(?: {2}|$)/;
 export async function killedAfter(
   after: number | ((title: string, step: number, steps: number) => boolean),
   first: Promise<unknown>,
-  ...words: readonly string[]
+  ...args: readonly string[]
 ): Promise<Killed> {
   // All its child processes inherit this variable, and all its temporary files go into this folder.
   const mark = `QUORATE_TEST_MARK=${randomUUID()}`;
   const folder = await mkdtemp(join(tmpdir(), 'kill-'));
   const [key = '', value] = mark.split('=');
   const env = { ...process.env, ...ownState, TMPDIR: folder, XDG_RUNTIME_DIR: folder, [key]: value };
-  const child = spawn(process.execPath, [cli, ...words], { stdio: ['ignore', 'ignore', 'pipe'], env });
+  const child = spawn(process.execPath, [cli, ...args], { stdio: ['ignore', 'ignore', 'pipe'], env });
   const exited = once(child, 'exit') as Promise<[number | null, string | null]>;
   const printed: string[] = [];
   let steps = 0;
@@ -51,20 +54,20 @@ export async function killedAfter(
   });
   const [code, signal] = await exited;
   if (signal !== 'SIGKILL' && code !== 0)
-    throw new Error(`quorate ${words.join(' ')} failed by itself (${code}):\n${printed.join('\n')}`);
-  let left: readonly string[] = [];
+    throw new Error(`quorate ${args.join(' ')} failed by itself (${code}):\n${printed.join('\n')}`);
+  let leftoverProcesses: readonly string[] = [];
   await until(
-    async () => ((left = await marked(mark)).length === 0 ? true : null),
-    () => left,
+    async () => ((leftoverProcesses = await listMarkedProcesses(mark)).length === 0 ? true : null),
+    () => leftoverProcesses,
   );
   const files = await readdir(folder);
   await rm(folder, { recursive: true });
-  if (files.length > 0) throw new Error(`quorate ${words.join(' ')} left files: ${files.join(', ')}`);
+  if (files.length > 0) throw new Error(`quorate ${args.join(' ')} left files: ${files.join(', ')}`);
   return { steps, over: signal !== 'SIGKILL' };
 }
 
-/** Processes on this machine with this variable in their environment, as `PID command line`. */
-async function marked(mark: string): Promise<readonly string[]> {
+/** Lists the processes on this machine that have the variable `mark` in their environment, as `PID command line`. */
+async function listMarkedProcesses(mark: string): Promise<readonly string[]> {
   const read = (pid: string, file: string) => readFile(join('/proc', pid, file), 'utf8').catch(() => '');
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
   const found = await Promise.all(
@@ -78,25 +81,25 @@ async function marked(mark: string): Promise<readonly string[]> {
 }
 
 /**
- * Prints the names of processes in a node that were started from outside. Their parent is not in the node. Skips the
- * node's first process and this script itself.
+ * A script that prints the names of a node's processes that were started from outside, so that their parent is not in
+ * the node. It skips the node's init process and itself.
  */
-const strangers = String.raw`for status in /proc/[0-9]*/status; do
+const externalProcessScript = String.raw`for status in /proc/[0-9]*/status; do
   while read -r key value; do
     case $key in Name:) name=$value ;; Pid:) pid=$value ;; PPid:) [ "$value" = 0 ] && [ "$pid" != 1 ] && [ "$pid" != $$ ] && echo "$name" ;; esac
   done < "$status" 2>/dev/null
 done; true`;
 
 /** Names of the processes in a container that were started from outside, one per line. */
-const strangersIn = async (container: string) =>
-  (await run('docker', ['exec', container, 'sh', '-c', strangers])).stdout;
+const listExternalProcesses = async (container: string) =>
+  (await run('docker', ['exec', container, 'sh', '-c', externalProcessScript])).stdout;
 
 /** Waits until no process that a backend started is running in a container. @throws with the names of those that are */
 export async function expectNobodyInside(container: string): Promise<void> {
-  let seen = '';
+  let processNames = '';
   await until(
-    async () => ((seen = await strangersIn(container)) === '' ? true : null),
-    () => `${container}: ${seen}`,
+    async () => ((processNames = await listExternalProcesses(container)) === '' ? true : null),
+    () => `${container}: ${processNames}`,
     30_000,
   );
 }
@@ -105,7 +108,7 @@ export async function expectNobodyInside(container: string): Promise<void> {
 export async function somebodyInside(containers: readonly string[]): Promise<void> {
   for (const container of containers)
     await until(
-      async () => ((await strangersIn(container)) === '' ? null : true),
+      async () => ((await listExternalProcesses(container)) === '' ? null : true),
       () => `nobody in ${container}`,
       30_000,
     );

@@ -1,6 +1,6 @@
 import type { Engine } from '../../electron/engines/engine.ts';
 
-/** Names of all containers, networks and volumes of a lab. */
+/** Lists the names of all containers, networks, volumes and sidecars of a lab. */
 export async function labObjects(engine: Engine, lab: string): Promise<readonly string[]> {
   const { nodes, networks } = await engine.list(lab);
   return [

@@ -6,7 +6,10 @@ import type { LoadedData } from '../../shared/public/data.ts';
 import { ok, operatedLab } from './operated-lab.ts';
 import { answer, quorate } from './quorate.ts';
 
-/** A lab, and a local folder for the files that are loaded into it. Both are removed after the test. */
+/**
+ * Deploys a lab for tests of `quorate data load`, and creates a local folder for the files to load. Both are removed
+ * after the test.
+ */
 export async function labWithFiles(...deploy: Parameters<typeof operatedLab>) {
   const lab = await operatedLab(...deploy);
   const folder = await mkdtemp(join(tmpdir(), 'quorate-files-'));
@@ -16,20 +19,23 @@ export async function labWithFiles(...deploy: Parameters<typeof operatedLab>) {
     ...lab,
     run,
     path: (name: string) => join(folder, name),
-    /** Runs a script in an empty folder of node-1, and copies the files that it writes there. Returns its output. */
+    /**
+     * Runs a script in an empty folder of node-1, and copies the files that it writes to the local folder. Returns its
+     * output.
+     */
     async make(script: string): Promise<string> {
       const output = await run('node-1', `rm -rf /root/made; mkdir /root/made; cd /root/made\n${script}`);
       await ok('cp', lab.name, 'node-1:/root/made/.', folder);
       return output;
     },
-    load: (...words: readonly string[]) => answer<LoadedData>('data', 'load', lab.name, ...words),
+    load: (...args: readonly string[]) => answer<LoadedData>('data', 'load', lab.name, ...args),
     /** Returns stderr of a load that must be refused. */
-    async refusal(...words: readonly string[]): Promise<string> {
-      const { exitCode, stderr } = await quorate('data', 'load', lab.name, ...words);
+    async refusal(...args: readonly string[]): Promise<string> {
+      const { exitCode, stderr } = await quorate('data', 'load', lab.name, ...args);
       expect(exitCode, stderr).toBe(2);
       return stderr;
     },
-    /** Waits until no workspace is left. */
+    /** Waits until the node has no temporary folder of a data load left. */
     cleanedUp: (node = 'node-1') => lab.read(node, '! ls -d /var/tmp/quorate-data.* >&2'),
   };
 }

@@ -8,35 +8,38 @@ import type { SubjectSource } from './subjects.ts';
 
 const poll = { timeout: 30_000, interval: 200 };
 
-/** What every engine with faults of links must do. All but the fake one are checked with real packets. */
+/**
+ * Registers the tests that every engine with link faults (cuts, loss, delay, rate limits) must pass. All engines but
+ * the fake one are also checked with real packets.
+ */
 export function testLinks(source: SubjectSource): void {
-  const at = new ContractLab(source);
-  const lab = new LinkLab(at);
+  const fixture = new ContractLab(source);
+  const lab = new LinkLab(fixture);
   beforeAll(async () => {
-    await at.open();
-    // Docker's packet filter drops all traffic in the internal networks of a Podman beside it. Faults act the same in
-    // other networks.
-    await at.twoNetworks({ isUnderlayInternal: lackOf(at.engine, ['internal-traffic']) === undefined });
+    await fixture.open();
+    // Docker's packet filter drops all traffic in the internal networks of a Podman on the same host. Faults behave the
+    // same in non-internal networks.
+    await fixture.twoNetworks({ isUnderlayInternal: lackOf(fixture.engine, ['internal-traffic']) === undefined });
     await Promise.all([1, 2, 3].map((node) => lab.add(node)));
   }, 600_000);
   afterEach(() => lab.change(() => []).then(() => undefined));
-  afterAll(() => at.close());
+  afterAll(() => fixture.close());
 
   describe('faults of links', () => {
     it('are listed, come with an event and with the lines of their preview, and are no nodes', async () => {
-      const { engine } = at;
+      const { engine } = fixture;
       const following = new AbortController();
       const events: EngineEvent[] = [];
-      const keep = (event: EngineEvent) => void (event.lab === at.lab && events.push(event));
+      const keep = (event: EngineEvent) => void (event.lab === fixture.lab && events.push(event));
       await engine.events(keep, () => undefined, following.signal);
       const links = [
         fault(1, 2),
         fault(2, 3, { delayMs: 20, jitterMs: 5, rateKbit: 900, port: 7, network: 'underlay' }),
       ];
-      const preview = await engine.links.lines(at.lab, () => links, await lab.image());
+      const preview = await engine.links.lines(fixture.lab, () => links, await lab.image());
       expect(await lab.shown()).toEqual([]);
       const lines: string[] = [];
-      await engine.links.change(at.lab, () => links, {
+      await engine.links.change(fixture.lab, () => links, {
         signal,
         image: lab.image,
         onCommand: (line) => lines.push(line),
@@ -44,13 +47,13 @@ export function testLinks(source: SubjectSource): void {
       expect(await lab.shown()).toEqual(links);
       expect(lines).toEqual(preview);
       expect(lines).not.toEqual([]);
-      expect(await engine.links.lines(at.lab, () => links, await lab.image())).toEqual([]);
-      expect((await engine.list(at.lab)).nodes.map(({ node }) => node)).toEqual(['node-1', 'node-2', 'node-3']);
+      expect(await engine.links.lines(fixture.lab, () => links, await lab.image())).toEqual([]);
+      expect((await engine.list(fixture.lab)).nodes.map(({ node }) => node)).toEqual(['node-1', 'node-2', 'node-3']);
       await expect.poll(() => events.at(-1), poll).toMatchObject({ kind: 'network', action: 'links' });
       expect(events.filter(({ kind, action }) => kind === 'node' && action === 'create')).toEqual([]);
       following.abort();
       await lab.change(() => []);
-      expect([await lab.shown(), await engine.sidecars.list(at.lab)]).toEqual([[], []]);
+      expect([await lab.shown(), await engine.sidecars.list(fixture.lab)]).toEqual([[], []]);
     });
 
     it('all count if they are set at the same time', async () => {
@@ -62,16 +65,17 @@ export function testLinks(source: SubjectSource): void {
 
   const withTraffic = (define: typeof testPackets) => () => {
     beforeEach(({ skip }) => {
-      const lack = lackOf(at.engine, ['traffic']);
+      const lack = lackOf(fixture.engine, ['traffic']);
       skip(lack !== undefined, `${lack?.message} ${lack?.why}`);
     });
-    define(at, lab);
+    define(fixture, lab);
   };
   if (source.name !== 'fake') describe('real packets', withTraffic(testPackets));
   if (source.name !== 'fake' && source.name !== 'vm') describe('sidecars', withTraffic(testSidecars));
 }
 
-function testPackets(at: ContractLab, lab: LinkLab): void {
+/** Registers the tests that send real packets between nodes, and check that faults drop or delay them. */
+function testPackets(fixture: ContractLab, lab: LinkLab): void {
   it.each(['mgmt', 'underlay'] as const)('pass in %s without a fault', async (network) => {
     expect([await lab.arrived(1, 2, { network }), await lab.arrived(2, 3, { network })]).toEqual([1, 1]);
   });
@@ -97,7 +101,7 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
     async (network) => {
       await lab.set(fault(1, 2, { loss: 100, port: 7, network }), fault(1, 2, { loss: 30, network }));
       expect(await lab.arrived(1, 2, { network, port: 7, count: 20 })).toBe(0);
-      // Six standard deviations.
+      // The tolerance is six standard deviations.
       expect(Math.abs((await lab.arrived(1, 2, { network, count: 1000 })) - 700)).toBeLessThan(90);
       expect(await lab.arrived(2, 2, { network, port: 7 })).toBe(1);
     },
@@ -110,14 +114,14 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
     const before = await lab.counted(2);
     await lab.arrived(1, 2, { count: 50 });
     await expect.poll(() => lab.counted(2), poll).toBe(before + 50);
-    // Ten of them pass in a second.
+    // At this rate, ten of these datagrams pass per second.
     const passed = await lab.arrived(1, 3, { count: 300, bytes: 958 });
     expect(passed).toBeGreaterThan(0);
     expect(passed).toBeLessThan(150);
   });
 
   it('a fault ends by itself, and leaves the lasting one below it', async () => {
-    const until = Date.now() + 10_000 * Math.min(at.timeoutFactor, 3);
+    const until = Date.now() + 10_000 * Math.min(fixture.timeoutFactor, 3);
     const lasting = fault(1, 2, { loss: 100, port: 7 });
     await lab.set(lasting, fault(1, 2, { loss: 100, until }), fault(1, 3, { loss: 100, until }));
     expect(await lab.arrived(1, 2)).toBe(0);
@@ -125,13 +129,13 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
     expect(Date.now()).toBeGreaterThan(until);
     expect(await lab.shown()).toEqual([lasting]);
     expect([await lab.arrived(1, 3), await lab.arrived(1, 2, { port: 7 })]).toEqual([1, 0]);
-    await expect.poll(async () => (await at.engine.sidecars.list(at.lab)).length, poll).toBeLessThan(2);
+    await expect.poll(async () => (await fixture.engine.sidecars.list(fixture.lab)).length, poll).toBeLessThan(2);
   });
 
   it('faults act after a node was killed, given another fault and started', async () => {
     const links = [fault(1, 2), fault(2, 3, { loss: 100, network: 'underlay' })];
     await lab.set(fault(1, 2));
-    await at.engine.nodes.kill(lab.id(2));
+    await fixture.engine.nodes.kill(lab.id(2));
     await lab.set(...links);
     await lab.start(2);
     expect(await lab.shown()).toEqual(links);
@@ -140,10 +144,10 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
   });
 
   it('faults act after a node was disconnected and connected again', async () => {
-    const { nodes } = at.engine;
+    const { nodes } = fixture.engine;
     await lab.set(fault(1, 2), fault(2, 3, { delayMs: 600 }));
-    await nodes.disconnect(lab.id(2), at.mgmt);
-    await nodes.connect(lab.id(2), at.mgmt, lab.address(2));
+    await nodes.disconnect(lab.id(2), fixture.mgmt);
+    await nodes.connect(lab.id(2), fixture.mgmt, lab.address(2));
     await expect.poll(() => lab.arrived(2, 1), poll).toBe(1);
     await lab.greet(2);
     expect([await lab.arrived(1, 2), await lab.arrived(3, 2)]).toEqual([0, 1]);
@@ -152,8 +156,8 @@ function testPackets(at: ContractLab, lab: LinkLab): void {
   });
 
   it('faults can be set on a paused node', async () => {
-    await at.engine.nodes.pause(lab.id(2));
-    await lab.set(fault(1, 2)).finally(() => at.engine.nodes.unpause(lab.id(2)));
+    await fixture.engine.nodes.pause(lab.id(2));
+    await lab.set(fault(1, 2)).finally(() => fixture.engine.nodes.unpause(lab.id(2)));
     expect([await lab.shown(), await lab.arrived(1, 2)]).toEqual([[fault(1, 2)], 0]);
   });
 }

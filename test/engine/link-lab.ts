@@ -9,8 +9,8 @@ import type { LabLink } from '../../shared/model/link.ts';
 import { signal, type ContractLab } from './contract-lab.ts';
 
 /**
- * Sends datagrams to a closed port, and gives them a moment to arrive. Arguments: address, port, count, bytes, own
- * address or ''.
+ * A Perl program that sends datagrams to a closed port, and waits briefly for them to arrive. Arguments: address, port,
+ * count, bytes, source address or ''.
  */
 const sender = `use Socket;
 my ($to, $port, $count, $bytes, $from) = @ARGV;
@@ -19,29 +19,33 @@ bind $udp, pack_sockaddr_in(0, inet_aton($from)) or die $! if $from;
 for (1 .. $count) { send $udp, 'x' x $bytes, 0, pack_sockaddr_in($port, inet_aton($to)) or die $!; select undef, undef, undef, 0.0005 }
 select undef, undef, undef, 0.3;`;
 
-/** Ends with 0 if a connection to a closed port is refused within that many seconds. Arguments: address, seconds. */
+/**
+ * A Perl program that exits with 0 if a connection to a closed port is refused within the timeout. Arguments: address,
+ * timeout in seconds.
+ */
 const caller = `use Socket;
 socket my $tcp, AF_INET, SOCK_STREAM | Socket::SOCK_NONBLOCK(), 0 or die $!;
 connect $tcp, pack_sockaddr_in(9, inet_aton($ARGV[0]));
 vec(my $done = '', fileno $tcp, 1) = 1;
 exit(select(undef, $done, undef, $ARGV[1]) == 1 ? 0 : 1);`;
 
-/** Begins a connection to each address. */
+/** A Perl program that starts a TCP connection to each address in its arguments. */
 const greeter = `use Socket;
 my @all = map { socket my $tcp, AF_INET, SOCK_STREAM | Socket::SOCK_NONBLOCK(), 0; connect $tcp, pack_sockaddr_in(9, inet_aton($_)); $tcp } @ARGV;
 select undef, undef, undef, 0.1;`;
 
+/** Describes the test datagrams to send from one node to another. */
 export interface Datagrams {
   readonly network?: 'mgmt' | 'underlay';
   readonly port?: number;
   readonly count?: number;
   readonly bytes?: number;
-  /** Addresses in place of those of the nodes. */
+  /** `source` and `target` override the addresses of the two nodes. */
   readonly source?: string;
   readonly target?: string;
 }
 
-/** A fault from one node to another, which are given by their numbers. By default a cut in `mgmt`. */
+/** Builds a fault for the link from one node to another, given by their numbers. The default is a cut in `mgmt`. */
 export const fault = (from: number, to: number, more: Partial<LabLink> = { loss: 100 }): LabLink => ({
   from: `node-${from}`,
   to: `node-${to}`,
@@ -51,7 +55,10 @@ export const fault = (from: number, to: number, more: Partial<LabLink> = { loss:
   ...more,
 });
 
-/** Nodes of the contract's lab between which real packets are counted. Nodes are given by their numbers. */
+/**
+ * A fixture for link fault tests. It adds nodes to the engine contract's lab, and counts real packets between them.
+ * Nodes are given by their numbers.
+ */
 export class LinkLab {
   readonly #ids = new Map<number, string>();
 
@@ -81,15 +88,15 @@ export class LinkLab {
   }
 
   /**
-   * Lets a node speak to the others, as its servers would. Until then they can send to the Ethernet address that it had
-   * before its start.
+   * Makes a node contact all others, as its servers would. Until then, they may send to the Ethernet address that it
+   * had before it started.
    */
   async greet(node: number): Promise<void> {
     const peers = [...this.#ids.keys()].flatMap((peer) => [this.address(peer), this.address(peer, 'underlay')]);
     await this.#exec(node, ['perl', '-e', greeter, ...peers]);
   }
 
-  /** The tag of the image of sidecars, which is built if necessary. */
+  /** Returns the tag of the sidecar image, and builds the image if necessary. */
   readonly image = async (): Promise<string> => {
     const { engine, engineName } = this.at;
     if (engineName === 'fake') return 'quorate/net:fake';
@@ -103,15 +110,15 @@ export class LinkLab {
 
   /** Adds faults to those that the lab has. */
   set(...links: readonly LabLink[]): Promise<readonly LabLink[]> {
-    return this.change((now) => withLinks(now, links));
+    return this.change((existing) => withLinks(existing, links));
   }
 
-  /** The faults that the engine lists. */
+  /** Returns the faults that the engine lists. */
   async shown(): Promise<readonly LabLink[]> {
     return linksFound(await this.at.engine.list(this.at.lab));
   }
 
-  /** How many datagrams the kernel of the receiver counts, of one by default. */
+  /** Sends datagrams (one by default), and returns how many the receiver's kernel counted. */
   async arrived(from: number, to: number, what: Datagrams = {}): Promise<number> {
     const { network, port = 9, count = 1, bytes = 10, source = '', target = this.address(to, network) } = what;
     const before = await this.counted(to);
@@ -119,13 +126,13 @@ export class LinkLab {
     return (await this.counted(to)) - before;
   }
 
-  /** The datagrams for closed ports that a node has received since its start. */
+  /** Returns the number of datagrams for closed ports that a node has received since it started. */
   async counted(node: number): Promise<number> {
     const [, count] = /^Udp: \d+ (\d+)/m.exec(await this.#exec(node, ['cat', '/proc/net/snmp'])) ?? [];
     return Number(count);
   }
 
-  /** Whether a packet and its answer take less than this many seconds. */
+  /** Returns whether a round trip from a node to `target` takes less than `seconds`. */
   async answersWithin(from: number, target: string, seconds: number): Promise<boolean> {
     const command = ['perl', '-e', caller, target, String(seconds)];
     return (await this.at.engine.exec(this.id(from), command, { timeout: 60_000 })).exitCode === 0;
@@ -144,9 +151,9 @@ export class LinkLab {
     return output;
   }
 
-  /** Runs the engine's own command, as a user who does not tell Quorate. */
-  async byHand(...words: readonly string[]): Promise<void> {
-    await promisify(execFile)('sh', ['-c', `${this.at.engine.traits.cli} "$@"`, 'sh', ...words], { timeout: 60_000 });
+  /** Runs the engine's own command-line tool, as a user who bypasses Quorate would. */
+  async byHand(...args: readonly string[]): Promise<void> {
+    await promisify(execFile)('sh', ['-c', `${this.at.engine.traits.cli} "$@"`, 'sh', ...args], { timeout: 60_000 });
   }
 
   async #exec(node: number, command: readonly string[]): Promise<string> {

@@ -14,10 +14,13 @@ import { until } from './until.ts';
 
 type Settings = Readonly<Record<string, Setting>>;
 
-/** `cluster list` as rows that begin with the name of a member. */
+/** The arguments of `cluster list` for CSV rows that begin with a member's name. */
 export const listMembers: readonly string[] = ['cluster', 'list', '--format', 'csv'];
 
-/** A lab on which actions are tried. Their results are read on another node than the one that runs them. */
+/**
+ * An LXD or Incus lab for testing the recipe's actions. The tests read an action's result on a different node from the
+ * one that ran it.
+ */
 export class LxdActionLab {
   readonly name: string;
   #open: OpenLab | null = null;
@@ -56,20 +59,20 @@ export class LxdActionLab {
     );
   }
 
-  /** The output of a command, or a text that begins with `exit` if it failed. */
-  async ask(node: string, ...words: readonly string[]): Promise<string> {
-    const { exitCode, stdout, stderr } = await this.open.exec(node, ...words);
+  /** Runs a command on a node. Returns its output, or a text that begins with `exit` if it failed. */
+  async ask(node: string, ...argv: readonly string[]): Promise<string> {
+    const { exitCode, stdout, stderr } = await this.open.exec(node, ...argv);
     return exitCode === 0 ? stdout.trim() : `exit ${exitCode}: ${stdout}${stderr}`;
   }
 
   /** Repeats a command until its output is as expected. */
-  async settles(node: string, words: readonly string[], isExpected: (output: string) => boolean): Promise<void> {
+  async settles(node: string, argv: readonly string[], isExpected: (output: string) => boolean): Promise<void> {
     let last = '';
-    const look = async () => {
-      last = await this.ask(node, ...words);
+    const poll = async () => {
+      last = await this.ask(node, ...argv);
       return isExpected(last) ? true : null;
     };
-    await until(look, () => `${node}: ${words.join(' ')}: ${last}`, 40_000);
+    await until(poll, () => `${node}: ${argv.join(' ')}: ${last}`, 40_000);
   }
 
   view(): Promise<LabView> {
@@ -81,7 +84,7 @@ export class LxdActionLab {
   }
 
   async voters(): Promise<readonly string[]> {
-    return votersIn(await this.view());
+    return listRespondingVoters(await this.view());
   }
 
   /** Waits until `unmet` returns null for a view. */
@@ -91,11 +94,11 @@ export class LxdActionLab {
 
   /**
    * Waits until three nodes vote, one leads, and every daemon can query the database. The actions that break something
-   * need this. After the loss of a leader, the first query of a daemon fails because its connection is broken.
+   * need this. After the loss of a leader, a daemon's first query fails because its connection is broken.
    */
   async threeVote(): Promise<void> {
     await this.seen((view) => {
-      const voters = votersIn(view);
+      const voters = listRespondingVoters(view);
       if (quorumIn(view).leader === null) return 'no leader';
       return voters.length === 3 ? null : `voters: ${voters.join(', ')}`;
     });
@@ -104,7 +107,7 @@ export class LxdActionLab {
       if (answers) await this.settles(node, command, (output) => !output.startsWith('exit'));
   }
 
-  /** Kills a node, so that its address is gone, too. */
+  /** Kills a whole node, so that its address also becomes unreachable. */
   killNode(node: string): Promise<void> {
     const { engine, labs } = this.open;
     return actOnNode({ engine, labs }, this.name, node, 'kill');
@@ -116,14 +119,14 @@ export class LxdActionLab {
   }
 }
 
-/** The quorum of the lab's database, with its replicas. */
+/** Returns the quorum of the lab's database, with its replicas. */
 export function quorumIn({ databases }: LabView): Quorum & { readonly replicas: readonly Replica[] } {
   const [database] = databases;
   if (database === undefined) throw new Error('There is no database.');
   return { ...quorumOf(database), replicas: database.replicas };
 }
 
-const votersIn = (view: LabView): readonly string[] =>
+const listRespondingVoters = (view: LabView): readonly string[] =>
   quorumIn(view)
     .replicas.filter(({ answers, votes }) => answers && votes === true)
     .map(({ node }) => node);

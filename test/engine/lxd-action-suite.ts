@@ -5,8 +5,9 @@ import { LxdActionLab } from './lxd-action-lab.ts';
 import { resourceActions } from './lxd-resource-actions.ts';
 
 /**
- * Runs every action on one real lab.
- * @param quick leaves out what takes almost a minute each: kills of whole nodes, and members that join after the deploy
+ * Registers tests that run every action of the LXD or Incus recipe on one real lab.
+ * @param quick skips the tests that take almost a minute each: kills of whole nodes, and members that join after the
+ *   deploy
  */
 export function lxdActionSuite(dialect: Dialect, quick = false): void {
   const lab = new LxdActionLab(dialect);

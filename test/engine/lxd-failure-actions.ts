@@ -2,31 +2,31 @@ import { expect, it } from 'vitest';
 import { listMembers, quorumIn, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
- * Actions that stop members and repair the cluster.
- * @param quick without kills of whole nodes, which take almost a minute
+ * Registers the tests of the LXD and Incus actions that stop members and repair the cluster.
+ * @param quick skips kills of whole nodes, which take almost a minute
  */
 export function failureActions(lab: LxdActionLab, quick: boolean): void {
   const { client, admin, service } = lab.dialect;
 
   it('stop the leader without failed calls', async () => {
     await lab.threeVote();
-    const old = await lab.leader();
+    const oldLeader = await lab.leader();
     const output = await lab.do('stop-leader');
     // One call may be late on a busy machine.
     expect(Number(/^(\d+) of 40 calls failed\.$/m.exec(output['stop'] ?? '')?.[1])).toBeLessThanOrEqual(1);
     expect(output['leader']).toMatch(/^node-\d is the new leader$/);
-    expect(output['leader']).not.toContain(old);
-    expect(await lab.ask(old, 'sv', 'status', service)).toMatch(/^down: /);
-    await lab.do('start-daemon', old);
+    expect(output['leader']).not.toContain(oldLeader);
+    expect(await lab.ask(oldLeader, 'sv', 'status', service)).toMatch(/^down: /);
+    await lab.do('start-daemon', oldLeader);
   });
 
   it('kill the leader and measure the outage', async () => {
     await lab.threeVote();
-    const old = await lab.leader();
+    const oldLeader = await lab.leader();
     const output = await lab.do('kill-leader');
     expect(Number(/answered after ([\d.]+) s/.exec(output['away'] ?? '')?.[1])).toBeGreaterThan(0.5);
-    expect(output['leader']).not.toContain(old);
-    await lab.do('start-daemon', old);
+    expect(output['leader']).not.toContain(oldLeader);
+    await lab.do('start-daemon', oldLeader);
   });
 
   it('recover from the loss of a majority', async () => {
@@ -37,10 +37,10 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
       code: 'input/invalid',
       message: expect.stringContaining('There is still a majority') as string,
     });
-    // If the address of a lost node is gone, a daemon waits up to 20 s for it when it starts. If only its daemon is
-    // dead, it does not.
+    // A starting daemon waits up to 20 s for a lost node whose address is unreachable. It does not wait if only that
+    // node's daemon is dead.
     for (const node of lost) await (quick ? lab.killDaemon(node) : lab.killNode(node));
-    await lab.seen((now) => (quorumIn(now).state === 'lost' ? null : quorumIn(now).state));
+    await lab.seen((view) => (quorumIn(view).state === 'lost' ? null : quorumIn(view).state));
     const output = await lab.do('recover-quorum', survivor);
     // As documented, no information was deleted from the database.
     for (const node of lost) expect(output['list']).toContain(node);
@@ -55,11 +55,11 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
   it('make a leftover Raft node and remove it', async () => {
     await lab.open.done(lab.open.runs.addMember(lab.name));
     await lab.threeVote();
-    const now = await lab.leader();
+    const leader = await lab.leader();
     const voters = await lab.voters();
-    const [gone = '', second = ''] = voters.filter((node) => node !== now);
+    const [gone = '', second = ''] = voters.filter((node) => node !== leader);
     await expect(lab.run({ action: 'remove-raft-node' })).rejects.toMatchObject({ code: 'input/invalid' });
-    // `list-database` lists only voters, and a lost member soon is none.
+    // Query the table, because `list-database` lists only voters, and a lost member soon loses its vote.
     const raft = [...admin, 'sql', 'local', 'SELECT * FROM raft_nodes'];
     const number = Number(gone.replace('node-', ''));
     const ownAddress = new RegExp(`\\.${10 + number}:8443`);
@@ -77,29 +77,29 @@ export function failureActions(lab: LxdActionLab, quick: boolean): void {
   it('move a role to another member and show its failure domain', async () => {
     while ((await lab.open.nodes()).length < 4) await lab.open.done(lab.open.runs.addMember(lab.name));
     await lab.threeVote();
-    const now = await lab.leader();
+    const leader = await lab.leader();
     const voters = await lab.voters();
-    const gone = voters.find((node) => node !== now) ?? '';
-    const free = (await lab.open.nodes()).find((node) => !voters.includes(node)) ?? '';
-    await lab.do('failure-domain', free, { domain: 'rack-4' });
+    const gone = voters.find((node) => node !== leader) ?? '';
+    const nonVoter = (await lab.open.nodes()).find((node) => !voters.includes(node)) ?? '';
+    await lab.do('failure-domain', nonVoter, { domain: 'rack-4' });
     const shown = await lab.ask(await lab.leader(), client, 'cluster', 'show', gone);
     const domain = /^failure_domain: (.*)$/m.exec(shown)?.[1];
     expect((await lab.do('move-role', gone))['settled']).toBe(
-      `${free} took over the vote of ${gone}, in another failure domain (rack-4 instead of ${domain})`,
+      `${nonVoter} took over the vote of ${gone}, in another failure domain (rack-4 instead of ${domain})`,
     );
     const raft = [...admin, 'sql', 'local', 'SELECT name, role FROM raft_nodes'];
-    await lab.settles(now, raft, (printed) => new RegExp(`${free} +\\| 0 `).test(printed));
+    await lab.settles(leader, raft, (printed) => new RegExp(`${nonVoter} +\\| 0 `).test(printed));
     await lab.do('start-daemon', gone);
   });
 
   it("kill the leader's node and measure the outage", async ({ skip }) => {
     skip(quick, 'It takes almost a minute, and `lxd-actions` tests the same plan.');
     await lab.threeVote();
-    const old = await lab.leader();
+    const oldLeader = await lab.leader();
     const output = await lab.do('cut-leader');
     expect(Number(/answered after ([\d.]+) s/.exec(output['away'] ?? '')?.[1])).toBeGreaterThan(0.5);
     const found = await lab.open.labs.find(lab.name);
-    expect(found.nodes.find(({ node }) => node === old)?.state).toBe('stopped');
-    expect(output['leader']).not.toContain(old);
+    expect(found.nodes.find(({ node }) => node === oldLeader)?.state).toBe('stopped');
+    expect(output['leader']).not.toContain(oldLeader);
   });
 }

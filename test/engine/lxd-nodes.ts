@@ -14,7 +14,7 @@ const dialects = { lxd: lxdDialect, incus: incusDialect } as const;
 
 interface NodeOptions {
   readonly needs: readonly Need[];
-  /** Image, if it is not that of the product. */
+  /** The image to use instead of the product's own. */
   readonly image?: string;
   /** Uses the data of a previous container of this node. */
   readonly takesOver?: boolean;
@@ -22,7 +22,10 @@ interface NodeOptions {
   readonly pids?: number;
 }
 
-/** Nodes with LXD or Incus on one network, without a cluster. */
+/**
+ * A test fixture of LXD or Incus nodes on one network. The nodes start unclustered, and are addressed by their number
+ * `k`.
+ */
 export class LxdNodes {
   readonly lab = `lxi-${randomBytes(3).toString('hex')}`;
   readonly #ids = new Map<number, string>();
@@ -31,11 +34,14 @@ export class LxdNodes {
     readonly engine: Engine,
     readonly images: Images,
     readonly dialect: Dialect,
-    /** First three bytes of its subnet. */
+    /** The first three bytes of the nodes' subnet. */
     private readonly net: string,
   ) {}
 
-  /** @param internal Docker drops multicast in internal networks */
+  /**
+   * Connects to the engine and creates the network.
+   * @param internal whether the network is internal; Docker drops multicast in internal networks
+   */
   static async open(kind: 'lxd' | 'incus', net: string, internal = true): Promise<LxdNodes> {
     const engine = await openEngine();
     const resources = join(packageRoot, 'resources', 'images');
@@ -85,7 +91,7 @@ export class LxdNodes {
     return this.engine.exec(this.id(k), ['sh', '-c', script], { timeout });
   }
 
-  /** Output of a shell script. @throws if it fails */
+  /** Runs a shell script on a node and returns its output. @throws if it fails */
   async ok(k: number, script: string): Promise<string> {
     const { exitCode, stdout, stderr } = await this.run(k, script);
     if (exitCode !== 0) throw new Error(`node-${k}: ${script}: ${exitCode}\n${stdout}${stderr}`);
@@ -97,7 +103,7 @@ export class LxdNodes {
     return this.run(k, `${this.dialect.admin.join(' ')} waitready --timeout=${seconds}`, (seconds + 5) * 1000);
   }
 
-  /** A cluster of one, with the pool `local` in every instance's root device. */
+  /** Bootstraps a single-member cluster on `node-<k>`, with the pool `local` as every instance's root device. */
   async bootstrap(k: number): Promise<void> {
     const preseed = `config:
   core.https_address: ${this.address(k)}:8443

@@ -2,8 +2,9 @@ import { expect, it } from 'vitest';
 import { listMembers, type LxdActionLab } from './lxd-action-lab.ts';
 
 /**
- * Actions that change settings, storage, networks and instances. The first test deploys the lab.
- * @param quick without members that join and leave after the deploy
+ * Registers the tests of the LXD and Incus actions that change settings, storage, networks and instances. The first
+ * test deploys the lab.
+ * @param quick skips members that join and leave after the deploy
  */
 export function resourceActions(lab: LxdActionLab, quick: boolean): void {
   const { kind, client } = lab.dialect;
@@ -93,11 +94,11 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
   });
 
   it('launch instances on the given or the emptiest member, and use them from other nodes', async () => {
-    const where = () => lab.ask('node-3', client, 'list', '--format', 'csv', '--columns', 'nsL');
+    const listInstanceLocations = () => lab.ask('node-3', client, 'list', '--format', 'csv', '--columns', 'nsL');
     await lab.do('launch', undefined, { target: 'node-2' });
-    expect(await where()).toBe('c1,RUNNING,node-2');
+    expect(await listInstanceLocations()).toBe('c1,RUNNING,node-2');
     await lab.do('launch', undefined, { name: 'c2' });
-    expect(await where()).toMatch(/^c1,RUNNING,node-2\nc2,RUNNING,node-[13]$/);
+    expect(await listInstanceLocations()).toMatch(/^c1,RUNNING,node-2\nc2,RUNNING,node-[13]$/);
     const exec = await lab.do('exec', 'node-3', { command: 'cat /proc/sys/kernel/hostname' });
     expect(exec).toEqual({ exec: 'c1\n' });
     expect(await lab.do('pull-file', 'node-1')).toEqual({
@@ -105,7 +106,7 @@ export function resourceActions(lab: LxdActionLab, quick: boolean): void {
     });
     expect((await lab.run({ action: 'delete-instance' })).error?.detail).toContain('currently running');
     await lab.do('stop-instance');
-    expect(await where()).toMatch(/^c1,STOPPED,node-2\n/);
+    expect(await listInstanceLocations()).toMatch(/^c1,STOPPED,node-2\n/);
     await lab.do('delete-instance');
     await lab.do('stop-instance', undefined, { name: 'c2', force: true });
     await lab.do('delete-instance', undefined, { name: 'c2' });

@@ -3,7 +3,10 @@ import type { Dialect } from '../../electron/products/lxd/dialect.ts';
 import type { RecipeSuite, SuiteLab } from './recipe-suite.ts';
 import { until } from './until.ts';
 
-/** The suite for LXD or Incus. */
+/**
+ * Describes LXD or Incus to the shared recipe test suite: its daemons, how to write and read rows, and how to kill its
+ * leader.
+ */
 export function lxdSuite(dialect: Dialect): RecipeSuite {
   const { kind, daemon, service } = dialect;
   const ok = async (lab: SuiteLab, node: string, ...command: string[]) =>
@@ -18,7 +21,7 @@ export function lxdSuite(dialect: Dialect): RecipeSuite {
     lingers: true,
     log: dialect.log,
     data: true,
-    works: (lab) => listsAll(dialect, lab),
+    works: (lab) => waitUntilAllOnline(dialect, lab),
     rows: {
       write: (lab, name) => ok(lab, 'node-1', dialect.client, 'project', 'create', name),
       remove: (lab, name) => ok(lab, 'node-1', dialect.client, 'project', 'delete', name),
@@ -27,8 +30,8 @@ export function lxdSuite(dialect: Dialect): RecipeSuite {
           .split('\n')
           .map((line) => line.replace(/[ ,].*/, '')),
     },
-    // If its container is killed, its address is gone, too. Then the others get no reset, and need half a minute for
-    // the election.
+    // Kill only the daemon. A killed container's address becomes unreachable, so the others get no TCP reset and need
+    // half a minute for the election.
     leader: {
       dies: async (lab, node) => {
         await ok(lab, node, 'sv', 'once', service);
@@ -40,7 +43,7 @@ export function lxdSuite(dialect: Dialect): RecipeSuite {
 }
 
 /** Waits until each node lists all nodes as ONLINE. */
-async function listsAll({ client }: Dialect, { nodes, exec }: SuiteLab): Promise<void> {
+async function waitUntilAllOnline({ client }: Dialect, { nodes, exec }: SuiteLab): Promise<void> {
   const names = await nodes();
   for (const node of names) {
     let last = '';

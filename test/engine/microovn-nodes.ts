@@ -7,7 +7,9 @@ import { label } from '../../electron/engines/labels.ts';
 import { Images } from '../../electron/engines/images/images.ts';
 import { until } from './until.ts';
 
-/** Nodes of the microovn image on two networks, without a cluster. */
+/**
+ * A test fixture of MicroOVN nodes on two networks. The nodes start unclustered, and are addressed by their number `k`.
+ */
 export class MicroovnNodes {
   readonly #ids = new Map<string, string>();
 
@@ -15,11 +17,14 @@ export class MicroovnNodes {
     readonly engine: Engine,
     private readonly lab: string,
     private readonly image: string,
-    /** First two bytes of its subnets. */
+    /** The first two bytes of the nodes' subnets. */
     private readonly net: string,
   ) {}
 
-  /** @param net first two bytes of two free /24 subnets, whose third bytes are 1 and 2 */
+  /**
+   * Creates the networks and starts `count` nodes.
+   * @param net the first two bytes of two free /24 subnets, whose third bytes are 1 and 2
+   */
   static async open(net: string, count: number): Promise<MicroovnNodes> {
     const engine = await openEngine();
     const resources = fileURLToPath(new URL('../../resources/images', import.meta.url));
@@ -96,7 +101,7 @@ export class MicroovnNodes {
     for (let k = 2; k <= count; k++) await this.join(k);
   }
 
-  /** The members according to node `k`, e.g. `node-1 voter ONLINE, …`. */
+  /** Returns the members as node `k` lists them, e.g. `node-1 voter ONLINE, …`. */
   async members(k: number): Promise<string> {
     const { stdout, stderr } = await this.run(k, 'microovn', 'cluster', 'list', '-f', 'csv');
     const rows = stdout.trim().split('\n');
@@ -130,7 +135,7 @@ export class MicroovnNodes {
     );
   }
 
-  /** Addresses (last byte) of the servers of a database as node `k` knows them, e.g. `11 12 13`. */
+  /** Returns the last address byte of each server of a database, as node `k` knows them, e.g. `11 12 13`. */
   async servers(k: number, database: 'cluster' | 'nb' | 'sb'): Promise<string> {
     const run = '/var/snap/microovn/common/run';
     const [socket, name] = {
@@ -168,7 +173,8 @@ export class MicroovnNodes {
   }
 
   /**
-   * Serial numbers of the certificates of NB and SB on node `k`: those that its servers use, and those in the files.
+   * Returns the serial numbers of the NB and SB certificates on node `k`: those that its servers present (`shown`), and
+   * those in the files (`filed`).
    */
   async serials(k: number): Promise<{ readonly shown: string; readonly filed: string }> {
     const pki = '/var/snap/microovn/common/data/pki';
@@ -184,7 +190,7 @@ export class MicroovnNodes {
     };
   }
 
-  /** Names of the chassis according to node `k`. */
+  /** Returns the names of the chassis, as node `k` lists them. */
   async chassis(k: number): Promise<string> {
     const { stdout } = await this.run(k, 'ovn-sbctl', '--timeout=5', '--bare', '--columns=name', 'list', 'Chassis');
     return stdout.split('\n').filter(Boolean).sort().join(' ');

@@ -8,13 +8,15 @@ import { until } from './until.ts';
 interface RunningNode {
   readonly engine: Engine;
   readonly id: string;
-  /** First two bytes of its subnets. */
+  /** The first two bytes of the node's subnets. */
   readonly net: string;
 }
 
 /**
- * Tests that need a real node: its interfaces, privileges, limits, processes and terminals.
- * @param kind `vm`: the node has a kernel of its own. `incus`: it is unprivileged, with other users than its host
+ * Registers the engine contract's tests that need a real node: its interfaces, privileges, limits, processes and
+ * terminals.
+ * @param kind the engine. With `vm`, the node has its own kernel. With `incus`, it is unprivileged, and its user IDs
+ *   differ from the host's
  */
 export function testNodes(current: () => RunningNode, kind: SubjectSource['name']): void {
   const isMachine = kind === 'vm';
@@ -25,16 +27,16 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
     expect(result).toMatchObject({ exitCode: 0 });
     return result.stdout.trim();
   };
-  /** Command lines of all processes in the node. */
+  /** Returns the command lines of all processes in the node. */
   const processes = () => run('head -v -c 4096 /proc/[0-9]*/cmdline 2>/dev/null | tr "\\0" " "; true');
   const timeoutFactor = () => current().engine.traits.timeoutFactor ?? 1;
-  const isGone = (words: string) =>
+  const waitForExit = (commandPrefix: string) =>
     until(
-      async () => ((await processes()).split('\n').some((line) => line.startsWith(words)) ? null : true),
-      () => words,
+      async () => ((await processes()).split('\n').some((line) => line.startsWith(commandPrefix)) ? null : true),
+      () => commandPrefix,
       4000 * timeoutFactor(),
     );
-  const gather = (attached: Attached) => {
+  const collectOutput = (attached: Attached) => {
     const got = { text: '', bytes: 0, ended: new Promise<number | null>((resolve) => attached.onEnd(resolve)) };
     attached.onData((bytes) => {
       got.bytes += bytes.length;
@@ -56,7 +58,8 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       };
       expect(routes.find(([, to]) => to === `00${hex(32)}`)?.[0]).toBe('eth1');
       expect(routes.find(([, to]) => to === `00${hex(31)}`)?.[0]).toBe('eth0');
-      // The underlay is internal, so the default route uses mgmt. Only containers of this computer have a way out.
+      // The underlay is internal, so the default route uses mgmt. Only Docker and Podman containers have a default
+      // route.
       expect(routes.filter(([, to]) => to === '00000000').map(([name]) => name)).toEqual(isContainer ? ['eth0'] : []);
       const local = await run('grep -B1 "host LOCAL" /proc/net/fib_trie');
       expect(local).toContain(`${net}.31.11\n`);
@@ -122,7 +125,7 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       const command = ['sh', '-c', 'trap "" TERM; sleep 5151 & sleep 5152; sleep 5153'];
       const result = await engine.exec(id, command, { timeout: 300 });
       expect(result).toMatchObject({ timedOut: true });
-      for (const each of ['sleep 5151', 'sleep 5152', 'sleep 5153']) await isGone(each);
+      for (const each of ['sleep 5151', 'sleep 5152', 'sleep 5153']) await waitForExit(each);
     });
 
     it('ends a command with all its children when its signal fires, even immediately', async () => {
@@ -133,7 +136,7 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
         const result = engine.exec(id, command, { timeout: 60_000, signal: abort.signal });
         setTimeout(() => abort.abort(), delay);
         await expect(result).rejects.toMatchObject({ code: 'cancelled' });
-        await isGone('sleep 525');
+        await waitForExit('sleep 525');
       }
     });
 
@@ -142,14 +145,14 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       const attached = await engine.attach(id, ['sh', '-c', 'setsid -f sleep 5351; sleep 5352'], { tty: false });
       await until(async () => ((await processes()).includes('sleep 5352') ? true : null));
       await attached.kill();
-      await isGone('sleep 5352');
+      await waitForExit('sleep 5352');
       expect(await processes()).toContain('sleep 5351');
     });
 
     it('has terminals with the requested size, which echo input, can be resized, and end when killed', async () => {
       const { engine, id } = current();
       const attached = await engine.attach(id, ['bash', '--norc', '-i'], { tty: true, cols: 100, rows: 30 });
-      const got = gather(attached);
+      const got = collectOutput(attached);
       attached.write(Buffer.from('stty size; sleep 5451 &\n'));
       await until(
         () => (/30 100\r/.test(got.text) ? true : null),
@@ -164,8 +167,8 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       );
       await attached.kill();
       await got.ended;
-      await isGone('bash --norc');
-      await isGone('sleep 5451');
+      await waitForExit('bash --norc');
+      await waitForExit('sleep 5451');
       await expect(attached.resize(80, 24)).resolves.toBeUndefined();
     });
 
@@ -174,35 +177,35 @@ export function testNodes(current: () => RunningNode, kind: SubjectSource['name'
       const attached = await engine.attach(id, ['sh', '-c', 'echo out; echo err >&2; exit 5'], { tty: false });
       let errors = '';
       attached.onError((bytes) => (errors += Buffer.from(bytes).toString()));
-      const got = gather(attached);
+      const got = collectOutput(attached);
       expect([await got.ended, got.text, errors]).toEqual([5, 'out\n', 'err\n']);
     });
 
     it.each([false, true])('blocks a program with endless output while its reader is paused (tty: %s)', async (tty) => {
       const { engine, id } = current();
       const attached = await engine.attach(id, ['yes', 'q'.repeat(1000)], { tty });
-      const got = gather(attached);
+      const got = collectOutput(attached);
       await until(
         () => (got.bytes > 1_000_000 ? true : null),
         () => got.bytes,
       );
       attached.pause();
-      const held = got.bytes;
+      const bytesAtPause = got.bytes;
       const before = process.memoryUsage().rss;
       // When the engine's buffers are full, the program sleeps in its write.
       const asleep =
         'for p in $(grep -la "^yes" /proc/[0-9]*/cmdline | cut -d/ -f3); do grep State /proc/$p/status; done';
       await until(async () => (/S \(sleeping\)/.test(await run(`${asleep}; true`)) ? true : null));
-      expect(got.bytes).toBe(held);
+      expect(got.bytes).toBe(bytesAtPause);
       expect(process.memoryUsage().rss - before).toBeLessThan(50_000_000);
       attached.resume();
       await until(
-        () => (got.bytes > held + 1_000_000 ? true : null),
+        () => (got.bytes > bytesAtPause + 1_000_000 ? true : null),
         () => got.bytes,
       );
       attached.pause();
       await attached.kill();
-      await isGone('yes');
+      await waitForExit('yes');
     });
 
     it('limits the collected output of a command', async () => {

@@ -20,7 +20,10 @@ import type { MemberView } from '../../shared/model/member-view.ts';
 import type { NodeView } from '../../shared/model/node.ts';
 import { quorumOf } from '../../shared/verdict/quorum.ts';
 
-/** A cluster of three nodes that is observed during the tests of a file, with short ways to its parts. */
+/**
+ * An LXD or Incus cluster of three nodes that Quorate observes during the tests of a file, with accessors for its
+ * state.
+ */
 export interface ObservedLxd {
   readonly name: string;
   readonly engine: Engine;
@@ -33,7 +36,7 @@ export interface ObservedLxd {
   seen(unmet: (view: LabView) => string | null, timeout?: number): Promise<void>;
   /** Waits until every member is Online, responds and follows the same leader. */
   healthy(): Promise<void>;
-  /** The latest view, and parts of it. They throw if there is none. */
+  /** Returns the latest view. The accessors below return parts of it. They throw if there is no view yet. */
   view(): LabView;
   database(view?: LabView): DatabaseView;
   node(name: string): NodeView;
@@ -76,13 +79,13 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   afterAll(async () => {
     unwatch();
     await runs.done((await runs.destroy(name)).runId);
-    // Lets the engine answer the last questions of the run before its connection is closed.
+    // Lets the engine respond to the run's last requests before its connection is closed.
     await labs.summaries();
     labs.close();
     await targets.close();
   });
 
-  // A failed test must not make the next one fail.
+  // Undo all faults, so that a failed test does not make the next one fail.
   afterEach(async () => {
     for (const found of (await engine.list(name)).nodes) {
       const { id, state } = found;
@@ -98,8 +101,8 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
   const seen = (unmet: (view: LabView) => string | null, timeout = 60_000) =>
     labs.waitFor(name, unmet, { timeout, signal: new AbortController().signal });
   const view = () => latest ?? expect.fail('no view yet');
-  const database = (now = view()) => now.databases[0] ?? expect.fail('no database');
-  const node = (wanted: string) => view().nodes.find((one) => one.name === wanted) ?? expect.fail(`no ${wanted}`);
+  const database = (labView = view()) => labView.databases[0] ?? expect.fail('no database');
+  const node = (nodeName: string) => view().nodes.find((one) => one.name === nodeName) ?? expect.fail(`no ${nodeName}`);
   const currentLeader = () => quorumOf(database()).leader ?? expect.fail('no leader');
   return {
     name,
@@ -114,18 +117,18 @@ export function observedLxd({ kind, service, daemon }: Dialect): ObservedLxd {
     node,
     currentLeader,
     healthy: () =>
-      seen((now) => {
-        const { state, answering, disagreement } = quorumOf(database(now));
+      seen((labView) => {
+        const { state, answering, disagreement } = quorumOf(database(labView));
         if (state !== 'quorum' || answering !== 3 || disagreement !== null) return `${state}, ${answering} respond`;
-        const leaderless = database(now).replicas.filter((one) => one.leader === null);
+        const leaderless = database(labView).replicas.filter((one) => one.leader === null);
         if (leaderless.length > 0) return `${leaderless.map((one) => one.node).join()} knows no leader`;
-        const offline = now.members.filter(({ status, answers }) => status !== 'Online' || !answers);
+        const offline = labView.members.filter(({ status, answers }) => status !== 'Online' || !answers);
         return offline.length > 0 ? `${offline.map((one) => one.name).join()} not Online` : null;
       }, 90_000),
-    replica: (wanted, now) =>
-      database(now).replicas.find((one) => one.node === wanted) ?? expect.fail(`no replica on ${wanted}`),
-    member: (wanted) => view().members.find((one) => one.name === wanted) ?? expect.fail(`no member ${wanted}`),
+    replica: (nodeName, labView) =>
+      database(labView).replicas.find((one) => one.node === nodeName) ?? expect.fail(`no replica on ${nodeName}`),
+    member: (nodeName) => view().members.find((one) => one.name === nodeName) ?? expect.fail(`no member ${nodeName}`),
     aFollower: () => ['node-1', 'node-2', 'node-3'].find((one) => one !== currentLeader()) ?? '',
-    inNode: (wanted, ...command) => engine.exec(node(wanted).id, command, { timeout: 60_000 }),
+    inNode: (nodeName, ...command) => engine.exec(node(nodeName).id, command, { timeout: 60_000 }),
   };
 }

@@ -1,7 +1,7 @@
 import { detectEngine, notReady } from '../../electron/engines/discovery/detect.ts';
 import type { Engine } from '../../electron/engines/engine.ts';
 
-/** The container engine of this machine. @throws LabError 'engine/unreachable' | 'engine/denied' with the fix */
+/** Connects to this machine's container engine. @throws LabError 'engine/unreachable' | 'engine/denied' with the fix */
 export async function openEngine(): Promise<Engine> {
   const { engine, health, close } = await detectEngine();
   if (engine === null) throw notReady(health);

@@ -7,27 +7,31 @@ import { hasVotes } from '../../shared/model/database.ts';
 import { tallyOf } from '../../shared/verdict/quorum.ts';
 import { docker } from '../e2e/docker.ts';
 
-/** Runs the command line, which has to succeed. Returns its output. */
-export async function ok(...words: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await quorate(...words);
-  expect(exitCode, `quorate ${words.join(' ')}\n${stderr}`).toBe(0);
+/** Runs the command line, expects exit code 0, and returns the trimmed stdout. */
+export async function ok(...args: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await quorate(...args);
+  expect(exitCode, `quorate ${args.join(' ')}\n${stderr}`).toBe(0);
   return stdout.trim();
 }
 
-/** A lab that is destroyed after the test. @param words of the deploy */
-export async function operatedLab(purpose: string, recipe: string, ...words: readonly string[]) {
+/**
+ * Deploys a lab for tests of operations such as upgrades and recovery, and returns helpers that drive it through the
+ * command line. The lab is destroyed after the test.
+ * @param args additional arguments of `quorate deploy`
+ */
+export async function operatedLab(purpose: string, recipe: string, ...args: readonly string[]) {
   const name = `${purpose}-${process.pid}`;
   onTestFinished(async () => void (await quorate('destroy', name, '--yes')), 120_000);
-  await ok('deploy', recipe, '--name', name, ...words);
+  await ok('deploy', recipe, '--name', name, ...args);
   const sh = (node: string, script: string) => quorate('exec', name, node, '--', 'bash', '-ec', script);
-  const seen = (is: (view: LabView) => boolean) => {
+  const seen = (isExpected: (view: LabView) => boolean) => {
     let last: unknown;
-    const look = async () => {
+    const poll = async () => {
       const view = await inspected(name);
       last = [verdictOf(view, Date.now()).text, view.warnings];
-      return is(view) ? view : null;
+      return isExpected(view) ? view : null;
     };
-    return until(look, () => last, 90_000);
+    return until(poll, () => last, 90_000);
   };
   const containers = async () =>
     (await docker('ps', '-aq', '--filter', `label=io.quorate.lab=${name}`)).split('\n').filter(Boolean).toSorted();
@@ -36,7 +40,7 @@ export async function operatedLab(purpose: string, recipe: string, ...words: rea
     containers,
     snapshots: async () =>
       (JSON.parse(await ok('snapshot', 'list', name, '--json')) as { name: string }[]).map((one) => one.name),
-    /** Runs the command line, which has to refuse and leave all containers as they are. */
+    /** Runs the command line, and expects it to refuse and to leave all containers unchanged. */
     async refuses(why: RegExp, ...command: readonly string[]): Promise<void> {
       const before = await containers();
       expect(await quorate(...command)).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(why) });
@@ -49,15 +53,15 @@ export async function operatedLab(purpose: string, recipe: string, ...words: rea
     sh,
     seen,
     green: () => seen((view) => verdictOf(view, Date.now()).healthy && view.warnings.length === 0),
-    /** The output of a script, which is repeated until it succeeds. */
+    /** Repeats a script on a node until it succeeds, and returns its output. */
     async read(node: string, script: string): Promise<string> {
       let last = '';
-      const ask = async () => {
+      const attempt = async () => {
         const { exitCode, stdout, stderr } = await sh(node, script);
         last = stderr;
         return exitCode === 0 ? stdout.trim() : null;
       };
-      return until(ask, () => last, 60_000);
+      return until(attempt, () => last, 60_000);
     },
   };
 }

@@ -3,9 +3,12 @@ import { hostOf, labelledAddresses } from '../../electron/engines/nodes/addresse
 import type { RecipeTests } from './recipe-suite.ts';
 import { until } from './until.ts';
 
-/** Where a node of a recipe has its server of OVN Northbound. */
+/**
+ * Describes how a recipe's nodes run the OVN Northbound server: its service, database file, control socket and
+ * protocol.
+ */
 export interface NorthboundServer {
-  /** Its service, as `sv` knows it. */
+  /** The service's name for runit's `sv`. */
   readonly service: string;
   readonly file: string;
   readonly control: string;
@@ -13,18 +16,18 @@ export interface NorthboundServer {
 }
 
 /**
- * Tests adding and removing members while one is down, and after a server was rebuilt. Begins and ends with node-1,
- * node-3 and node-5.
+ * Returns a group of tests that add and remove members while one is down, and after a server was rebuilt. The lab has
+ * node-1, node-3 and node-5 before and after the group.
  */
 export function membersChange({ service, file, control, protocol }: NorthboundServer): RecipeTests {
   return (lab) => {
-    /** Addresses of the servers that node-1 lists, in their order. */
-    async function listed(): Promise<readonly string[]> {
+    /** Returns the sorted addresses of the Raft servers that node-1 lists. */
+    async function listServerAddresses(): Promise<readonly string[]> {
       const { stdout } = await lab.open.exec('node-1', 'ovs-appctl', '-t', control, 'cluster/status', 'OVN_Northbound');
       return [...stdout.matchAll(/^ {4}\w+ \(\w+ at ([^)]+)\)/gm)].map((match) => hostOf(match[1] ?? '')).toSorted();
     }
 
-    async function addressOf(name: string): Promise<string> {
+    async function getManagementAddress(name: string): Promise<string> {
       const node = (await lab.open.labs.find(lab.open.name)).nodes.find((one) => one.node === name);
       if (node === undefined) throw new Error(`There is no ${name}.`);
       return [...labelledAddresses(node)].find(([network]) => network.endsWith('-mgmt'))?.[1] ?? '';
@@ -43,26 +46,29 @@ export function membersChange({ service, file, control, protocol }: NorthboundSe
 
     it('removes a node whose server was rebuilt with both its servers', { timeout: 240_000 }, async () => {
       const { runs, name, done, exec } = lab.open;
-      const [own, other] = [await addressOf('node-2'), await addressOf('node-1')];
-      const before = await listed();
-      expect(before).toContain(own);
+      const [rebuiltAddress, peerAddress] = [
+        await getManagementAddress('node-2'),
+        await getManagementAddress('node-1'),
+      ];
+      const before = await listServerAddresses();
+      expect(before).toContain(rebuiltAddress);
       const raft = (address: string) => `${protocol}:${address}:6643`;
       const rebuild = [
         `sv -w 20 stop ${service}`,
         `rm ${file}`,
-        `ovsdb-tool join-cluster ${file} OVN_Northbound ${raft(own)} ${raft(other)}`,
+        `ovsdb-tool join-cluster ${file} OVN_Northbound ${raft(rebuiltAddress)} ${raft(peerAddress)}`,
         `sv up ${service}`,
       ];
       const { exitCode, stderr } = await exec('node-2', 'sh', '-c', rebuild.join(' && '));
       expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-      let now: readonly string[] = [];
+      let addresses: readonly string[] = [];
       await until(
-        async () => ((now = await listed()).length === before.length + 1 ? true : null),
-        () => now,
+        async () => ((addresses = await listServerAddresses()).length === before.length + 1 ? true : null),
+        () => addresses,
       );
-      expect(now.filter((address) => address === own)).toHaveLength(2);
+      expect(addresses.filter((address) => address === rebuiltAddress)).toHaveLength(2);
       await done(runs.removeMember(name, 'node-2', false));
-      expect(await listed()).toEqual(before.filter((address) => address !== own));
+      expect(await listServerAddresses()).toEqual(before.filter((address) => address !== rebuiltAddress));
     });
   };
 }

@@ -14,7 +14,7 @@ export interface PacemakerLab {
   waitFor(unmet: (view: LabView) => string | null, timeout?: number): Promise<void>;
   act(node: string, action: Parameters<typeof actOnNode>[3]): Promise<void>;
   action(action: string, node?: string, settings?: Readonly<Record<string, Setting>>): Promise<RunView>;
-  /** The promoted node. @throws if there is none, or more than one */
+  /** Returns the promoted node. @throws if there is none, or more than one */
   promoted(): Promise<string>;
   /**
    * Runs `ovn-nbctl` on a node and returns its output. Repeats it if necessary, because the server listens only a
@@ -24,10 +24,11 @@ export interface PacemakerLab {
   /** Writes to the node's own server, which also works if the node is disconnected. @throws if the server refuses */
   write(node: string, name: string): Promise<void>;
   /**
-   * Sorted names of the switches in the node's own copy, e.g. `after before`. Without `ls0`, which has the workloads.
+   * Returns the sorted names of the switches in the node's own replica, e.g. `after before`. It omits `ls0`, which has
+   * the demo workloads.
    */
   copyOn(node: string): Promise<string>;
-  /** Waits until the node's own copy has exactly these switches. */
+  /** Waits until the node's own replica has exactly these switches. */
   copyIs(node: string, names: string): Promise<void>;
   /** Runs a command on a node and returns its stdout. @throws if it fails */
   output(node: string, line: string): Promise<string>;
@@ -36,13 +37,15 @@ export interface PacemakerLab {
 /** The log of Pacemaker on each node, which explains failures. */
 export const pacemakerLog = '/var/log/pacemaker/pacemaker.log';
 
+/** Opens a backend for an OVN on Pacemaker lab, and returns the lab's test helpers. */
 export async function openPacemaker(lab: string): Promise<PacemakerLab> {
   return pacemakerIn(await openLab(lab, 'pacemaker', recipes, pacemakerLog));
 }
 
+/** Adds the Pacemaker test helpers to a lab that is already open. */
 export function pacemakerIn(open: OpenLab): PacemakerLab {
   const lab = open.name;
-  const own = '--db=unix:/var/run/ovn/ovnnb_db.sock';
+  const localDbOption = '--db=unix:/var/run/ovn/ovnnb_db.sock';
   const look = () => open.labs.inspect(lab, { timeout: 60_000 });
   const output = async (node: string, line: string) => {
     const { exitCode, stdout, stderr } = await open.exec(node, ...line.split(' '));
@@ -52,7 +55,7 @@ export function pacemakerIn(open: OpenLab): PacemakerLab {
   const copyOn = async (node: string) => {
     const { stdout } = await open.exec(
       node,
-      ...`ovn-nbctl ${own} --timeout=5 --bare --columns=name list Logical_Switch`.split(' '),
+      ...`ovn-nbctl ${localDbOption} --timeout=5 --bare --columns=name list Logical_Switch`.split(' '),
     );
     return stdout
       .trim()
@@ -98,7 +101,7 @@ export function pacemakerIn(open: OpenLab): PacemakerLab {
       );
     },
     write: async (node, name) => {
-      await output(node, `ovn-nbctl ${own} --timeout=5 --may-exist ls-add ${name}`);
+      await output(node, `ovn-nbctl ${localDbOption} --timeout=5 --may-exist ls-add ${name}`);
     },
     copyIs: async (node, names) => {
       let last = '';

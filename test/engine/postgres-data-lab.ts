@@ -6,7 +6,11 @@ import type { LoadedData } from '../../shared/public/data.ts';
 import { ok } from './operated-lab.ts';
 import { answer, buildCli, quorate } from './quorate.ts';
 
-/** A lab for all tests of a file, and a folder for the files that they load. @param options of the deploy */
+/**
+ * Deploys one PostgreSQL lab for all `quorate data load` tests of a file, and creates a folder for the files that they
+ * load. Both are removed afterwards.
+ * @param options additional arguments of `quorate deploy`
+ */
 export function dataLab(purpose: string, recipe: string, ...options: readonly string[]) {
   const name = `pg-${purpose}-${process.pid}`;
   let folder = '';
@@ -28,24 +32,25 @@ export function dataLab(purpose: string, recipe: string, ...options: readonly st
     path,
     sh,
     sql: (query: string, database = 'app') => exec('env', `PGDATABASE=${database}`, 'psql', '-XAtqc', query),
-    /** Connects like `quorate forward`, to the node's own address. */
+    /** Runs a query as a client behind `quorate forward` would: as user `app`, on the node's own address. */
     asClient: (query: string, database = 'app') => exec('psql', '-h', 'node-1', '-U', 'app', '-XAtqc', query, database),
-    load: (...words: readonly string[]) => answer<LoadedData>('data', 'load', name, ...words, '--yes'),
-    attempt: (...words: readonly string[]) => quorate('data', 'load', name, ...words, '--yes'),
+    load: (...args: readonly string[]) => answer<LoadedData>('data', 'load', name, ...args, '--yes'),
+    attempt: (...args: readonly string[]) => quorate('data', 'load', name, ...args, '--yes'),
     async write(file: string, content: string | Buffer): Promise<string> {
       await mkdir(dirname(path(file)), { recursive: true });
       await writeFile(path(file), content);
       return path(file);
     },
-    /** Copies out the file or folder that a script writes to `$out` in the node. */
+    /** Runs a script in the node, and copies the file or folder that it writes to `$out` to the local folder. */
     async produce(file: string, script: string): Promise<string> {
       await sh(`out=/tmp/${file}; ${script}`);
       await ok('cp', name, `node-1:/tmp/${file}`, path(file));
       return path(file);
     },
-    /** The schema and rows of a database, without the random key of pg_dump. */
-    dump: (words: string) => sh(`pg_dump ${words} | grep -Ev '^.(un)?restrict '`),
+    /** Returns the schema and rows of a database, without pg_dump's random `restrict` key. */
+    dump: (args: string) => sh(`pg_dump ${args} | grep -Ev '^.(un)?restrict '`),
   };
 }
 
+/** Formats the object counts that a data load reports, each as `COUNT KIND`. */
 export const countsOf = ({ has }: LoadedData): readonly string[] => has.map(({ count, kind }) => `${count} ${kind}`);

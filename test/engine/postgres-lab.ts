@@ -10,7 +10,7 @@ import { replicaOn, responds } from '../../electron/core/recipes/promote-by-hand
 import { openByHand, type ByHandLab } from './by-hand-lab.ts';
 import { failureOf } from './failure-of.ts';
 
-/** How clients connect to the server of their own node. */
+/** The `psql` arguments with which a client connects to the server on its own node. The SQL follows them. */
 export const app = ['-h', 'localhost', '-U', 'app', 'app', '-qAtc'] as const;
 
 /** A lab with PostgreSQL, with helpers for its tests. */
@@ -18,7 +18,7 @@ export interface PostgresLab extends ByHandLab {
   /** Waits until one server is the primary, and all others replicate. */
   healthy(): Promise<unknown>;
   write(node: string, row: string): Promise<unknown>;
-  /** The rows that a node has. */
+  /** Returns the test rows that a node has. */
   rows(node: string): Promise<readonly string[]>;
   headline(): Promise<string>;
   /** Starts or stops a server in its node, and waits until Quorate has seen that. */
@@ -31,7 +31,7 @@ export interface PostgresLab extends ByHandLab {
   refused(id: string, node: string, settings?: Record<string, string | boolean>): Promise<WireError>;
   /** Waits for a warning with this code, whose message or quote matches. */
   warning(code: string, words?: RegExp): Promise<Warning>;
-  /** Runs the commands in the text of an advice, in their order. */
+  /** Runs, in order, the commands that the `fix` text of an advice quotes. */
   follow(advice: Advice): Promise<void>;
   /** Waits until there is no warning, and a client has been seen to write. */
   calm(): Promise<unknown>;
@@ -40,6 +40,7 @@ export interface PostgresLab extends ByHandLab {
   set(node: string, setting: string): Promise<string>;
 }
 
+/** Opens the test fixture for a lab of the `postgres` recipe. */
 export async function openPostgres(name: string): Promise<PostgresLab> {
   const lab = await openByHand(name, postgres);
   const create = 'CREATE TABLE IF NOT EXISTS notes (note text)';

@@ -17,23 +17,29 @@ export async function buildCli(): Promise<void> {
   await run(process.execPath, [join(root, 'electron', 'setup', 'build.mjs')]);
 }
 
+/** The exit code and output of a `quorate` command. */
 export interface Ended {
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Keeps the results of these drills apart from those of the user who runs the tests. */
+/**
+ * An environment that gives the tests their own state folder, so that their drill results stay separate from those of
+ * the user who runs them.
+ */
 export const ownState = { XDG_STATE_HOME: join(import.meta.dirname, '..', 'output', 'state') };
 
-/** With extra certificates, Node 20 takes 60 ms longer to start. */
+/**
+ * Returns the environment for commands. It drops extra certificates, with which Node 20 takes 60 ms longer to start.
+ */
 const usualEnvironment = () => ({ ...process.env, ...ownState, NODE_EXTRA_CA_CERTS: undefined });
 
 /** Runs the command line in its own process, for up to four minutes. Does not throw if the exit code is not 0. */
-export async function quorate(...words: readonly string[]): Promise<Ended> {
-  noticeReturn(words);
+export async function quorate(...args: readonly string[]): Promise<Ended> {
+  scheduleTunnelCheck(args);
   try {
-    const { stdout, stderr } = await run(process.execPath, [cli, ...words], {
+    const { stdout, stderr } = await run(process.execPath, [cli, ...args], {
       timeout: 240_000,
       maxBuffer: 64 * 1024 * 1024,
       env: usualEnvironment(),
@@ -41,25 +47,26 @@ export async function quorate(...words: readonly string[]): Promise<Ended> {
     return { exitCode: 0, stdout, stderr };
   } catch (thrown) {
     const ended = thrown as { code?: unknown; killed?: boolean; stdout?: string; stderr?: string };
-    if (ended.killed === true) throw new Error(`quorate ${words.join(' ')} took too long:\n${ended.stderr}`);
+    if (ended.killed === true) throw new Error(`quorate ${args.join(' ')} took too long:\n${ended.stderr}`);
     if (typeof ended.code !== 'number') throw thrown;
     return { exitCode: ended.code, stdout: ended.stdout ?? '', stderr: ended.stderr ?? '' };
   }
 }
 
 /** Like {@link quorate} with `--json`, and returns the parsed output. @throws if the exit code is not 0 */
-export async function answer<T>(...words: readonly string[]): Promise<T> {
-  const ended = await quorate(...words, '--json');
-  if (ended.exitCode !== 0)
-    throw new Error(`quorate ${words.join(' ')} ended with ${ended.exitCode}:\n${ended.stderr}`);
+export async function answer<T>(...args: readonly string[]): Promise<T> {
+  const ended = await quorate(...args, '--json');
+  if (ended.exitCode !== 0) throw new Error(`quorate ${args.join(' ')} ended with ${ended.exitCode}:\n${ended.stderr}`);
   return JSON.parse(ended.stdout) as T;
 }
 
-/** What `quorate inspect` prints, in the words of the model, so that its functions can judge it. */
+/**
+ * Runs `quorate inspect`, and converts its JSON back to a `LabView`, so that tests can use the model's functions on it.
+ */
 export const inspected = async (lab: string): Promise<LabView> => asView(await answer<Inspection>('inspect', lab));
 
 function asView({ nodes, warnings, ...rest }: Inspection): LabView {
-  const inWords = ({ flow, ...remedy }: { readonly do: string; readonly flow?: string }) =>
+  const toModelRemedy = ({ flow, ...remedy }: { readonly do: string; readonly flow?: string }) =>
     flow === undefined
       ? { ...remedy, do: remedy.do.replace('restore', 'reconnect') }
       : { ...remedy, do: 'action', action: flow };
@@ -67,7 +74,7 @@ function asView({ nodes, warnings, ...rest }: Inspection): LabView {
     ...rest,
     nodes: nodes.map(({ aside, ...node }) => (aside === undefined ? node : { ...node, auxiliary: aside })),
     warnings: warnings.map((one) =>
-      one.remedies === undefined ? one : { ...one, remedies: one.remedies.map(inWords) },
+      one.remedies === undefined ? one : { ...one, remedies: one.remedies.map(toModelRemedy) },
     ),
   } as unknown as LabView;
 }
@@ -77,11 +84,11 @@ function asView({ nodes, warnings, ...rest }: Inspection): LabView {
  * early.
  */
 export function startQuorate(
-  words: readonly string[],
+  args: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<Ended> } {
-  noticeReturn(words, environment);
-  const child = spawn(process.execPath, [cli, ...words], { env: { ...usualEnvironment(), ...environment } });
+  scheduleTunnelCheck(args, environment);
+  const child = spawn(process.execPath, [cli, ...args], { env: { ...usualEnvironment(), ...environment } });
   const closed = once(child, 'close') as Promise<[number]>;
   const ended = Promise.all([closed, text(child.stdout), text(child.stderr)]).then(
     ([[exitCode], stdout, stderr]): Ended => ({ exitCode, stdout, stderr }),
@@ -90,17 +97,17 @@ export function startQuorate(
 }
 
 /**
- * If this command brings a node back, the tunnels of its lab are checked after the test, unless the lab is gone by
- * then.
+ * If the command brings a node back, schedules a check of its lab's tunnels for after the test. The check is skipped if
+ * the lab is gone by then.
  */
-function noticeReturn(words: readonly string[], environment: Readonly<Record<string, string>> = {}): void {
-  const [verb = '', lab] = words[0] === 'snapshot' ? words.slice(1) : words;
+function scheduleTunnelCheck(args: readonly string[], environment: Readonly<Record<string, string>> = {}): void {
+  const [verb = '', lab] = args[0] === 'snapshot' ? args.slice(1) : args;
   if (lab === undefined || !['start', 'restart', 'resume', 'restore', 'drill'].includes(verb)) return;
-  const ask = (...asked: readonly string[]) => startQuorate(asked, environment);
+  const startCommand = (...commandArgs: readonly string[]) => startQuorate(commandArgs, environment);
   broughtBack.set(lab, async () => {
-    const labs = JSON.parse((await ask('list', '--json').ended).stdout) as readonly LabSummary[];
+    const labs = JSON.parse((await startCommand('list', '--json').ended).stdout) as readonly LabSummary[];
     if (!labs.some(({ name, nodes }) => name === lab && nodes.length > 1)) return;
-    const view = asView(JSON.parse((await ask('inspect', lab, '--json').ended).stdout) as Inspection);
-    await expectTunnels(view, (node, ...command) => ask('exec', lab, node, '--', ...command).ended);
+    const view = asView(JSON.parse((await startCommand('inspect', lab, '--json').ended).stdout) as Inspection);
+    await expectTunnels(view, (node, ...command) => startCommand('exec', lab, node, '--', ...command).ended);
   });
 }

@@ -6,11 +6,14 @@ import { expectReleasedKeys } from './expect-released-keys.ts';
 import { expectPrivileges } from './privileges.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 
-/** What `npm test` asks of a lab: it is written to, saved, broken and repaired. */
+/**
+ * Registers the basic tests that `npm test` runs on each recipe's lab: writes, a snapshot restore, a leader failure and
+ * a network cut.
+ */
 export function basics(lab: RecipeLab): void {
   const { suite, name } = lab;
   const { rows } = suite;
-  const quorumIn = (view: LabView) => view.databases.filter(({ id }) => id === suite.database).map(quorumOf)[0];
+  const getSuiteQuorum = (view: LabView) => view.databases.filter(({ id }) => id === suite.database).map(quorumOf)[0];
 
   it('has all keys that the releases printed', () => expectReleasedKeys(lab.open));
 
@@ -35,12 +38,12 @@ export function basics(lab: RecipeLab): void {
     await rows.write(lab, 'before');
     await lab.everywhere('before');
     const leader =
-      quorumIn(await lab.open.labs.inspect(name, { timeout: 60_000 }))?.leader ??
+      getSuiteQuorum(await lab.open.labs.inspect(name, { timeout: 60_000 }))?.leader ??
       expect.fail(`${suite.database} has no leader.`);
     if (suite.leader === undefined) await lab.act(leader, 'kill');
     else await suite.leader.dies(lab, leader);
     await lab.waitFor((view) => {
-      const quorum = quorumIn(view);
+      const quorum = getSuiteQuorum(view);
       return quorum?.leader !== null && quorum?.leader !== leader && quorum?.state === 'quorum'
         ? null
         : `leader ${quorum?.leader}, ${quorum?.state}`;

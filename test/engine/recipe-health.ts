@@ -6,8 +6,9 @@ import { LabError } from '../../shared/errors.ts';
 import type { LabView } from '../../shared/model/lab.ts';
 
 /**
- * Why a lab is not healthy according to its recipe: what the last wait of `finish` would wait for, or why `finish`
- * would be refused, e.g. because a server does not respond. Null if the lab is healthy.
+ * Returns why a lab is unhealthy by its recipe's own criteria, or null if it is healthy. The reason is the unmet
+ * condition of the last wait step that `finish` would run, or the error with which `finish` would be refused, e.g.
+ * because a server does not respond.
  */
 export function missingByRecipe(recipe: Recipe, found: Found, view: LabView): string | null {
   const roles = recipe.networks(view.request).map(({ role }) => role);

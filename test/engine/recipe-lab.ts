@@ -29,7 +29,7 @@ export class RecipeLab implements SuiteLab {
   }
 
   readonly nodes: OpenLab['nodes'] = () => this.open.nodes();
-  readonly exec: OpenLab['exec'] = (...asked) => this.open.exec(...asked);
+  readonly exec: OpenLab['exec'] = (...args) => this.open.exec(...args);
 
   act(node: string, action: NodeAction): Promise<void> {
     return actOnNode(this.open, this.name, node, action);
@@ -40,8 +40,8 @@ export class RecipeLab implements SuiteLab {
   }
 
   /**
-   * Waits for what the recipe itself calls healthy, and then checks that the product works on all nodes. Pacemaker
-   * needs half a minute after a lost quorum, and twice that on a busy machine.
+   * Waits until the lab is healthy by its recipe's criteria, and then checks that the product works on all nodes.
+   * Pacemaker needs half a minute after a lost quorum, and twice that on a busy machine.
    */
   async repaired(): Promise<void> {
     const found = await this.open.labs.find(this.name);
@@ -51,15 +51,15 @@ export class RecipeLab implements SuiteLab {
 
   /** Waits until every node has this row. Returns the rows of all nodes. */
   async everywhere(row: string): Promise<readonly string[]> {
-    const all: string[] = [];
+    const allRows: string[] = [];
     for (const node of await this.nodes()) {
-      let found: readonly string[] = [];
+      let nodeRows: readonly string[] = [];
       await until(
-        async () => (found = await this.suite.rows.on(this, node)).includes(row) || null,
-        () => ({ node, row, found }),
+        async () => (nodeRows = await this.suite.rows.on(this, node)).includes(row) || null,
+        () => ({ node, row, found: nodeRows }),
       );
-      all.push(...found);
+      allRows.push(...nodeRows);
     }
-    return all;
+    return allRows;
   }
 }

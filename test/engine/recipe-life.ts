@@ -5,24 +5,27 @@ import { quorumOf } from '../../shared/verdict/quorum.ts';
 import type { RecipeLab } from './recipe-lab.ts';
 import { until } from './until.ts';
 
-/** Failures that take longer than those of `basics`. Needs node-2 and node-3. */
+/**
+ * Registers the failure tests that take longer than the basic ones: killed daemons, a lost quorum, and a stop of the
+ * whole lab. The lab must have node-2 and node-3.
+ */
 export function failures(lab: RecipeLab): void {
   const { suite, name, exec } = lab;
 
   it('has each daemon again after kill -9', async ({ skip }) => {
     skip(suite.daemons.length === 0, 'Nothing restarts the daemons of this recipe.');
-    const pidsOf = async (daemon: string) =>
+    const listPids = async (daemon: string) =>
       (await exec('node-2', 'pgrep', '-x', daemon)).stdout.split('\n').filter((pid) => pid !== '');
     const before = new Map<string, readonly string[]>();
-    for (const daemon of suite.daemons) before.set(daemon, await pidsOf(daemon));
+    for (const daemon of suite.daemons) before.set(daemon, await listPids(daemon));
     expect([...before].filter(([, pids]) => pids.length === 0)).toEqual([]);
-    const all = [...before.values()].flat();
-    expect((await exec('node-2', 'kill', '-9', ...all)).exitCode).toBe(0);
+    const allPids = [...before.values()].flat();
+    expect((await exec('node-2', 'kill', '-9', ...allPids)).exitCode).toBe(0);
     for (const [daemon, pids] of before) {
       let now: readonly string[] = [];
       await until(
         async () => {
-          now = await pidsOf(daemon);
+          now = await listPids(daemon);
           return now.filter((pid) => !pids.includes(pid)).length === pids.length ? true : null;
         },
         () => ({ daemon, before: pids, now }),
@@ -36,7 +39,7 @@ export function failures(lab: RecipeLab): void {
     skip(suite.byHand === true, 'This recipe has no quorum.');
     await lab.act('node-2', 'kill');
     await lab.act('node-3', 'kill');
-    // Databases without votes depend on the quorum of their cluster manager for an active copy.
+    // A database without its own votes has a leader only while its cluster manager has a quorum.
     await lab.waitFor((view) => {
       const states = view.databases.map((database) => [hasVotes(database), quorumOf(database).state]);
       const met = states.every(([votes, state]) => state === (votes === true ? 'lost' : 'no-leader'));
@@ -60,7 +63,7 @@ export function failures(lab: RecipeLab): void {
   });
 }
 
-/** Adds two nodes and removes two. Leaves node-1, node-3 and node-5. */
+/** Registers tests that add two nodes and remove two. Afterwards the lab has node-1, node-3 and node-5. */
 export function resizes(lab: RecipeLab): void {
   const { suite, name } = lab;
 
@@ -87,7 +90,7 @@ export function resizes(lab: RecipeLab): void {
   });
 }
 
-/** Finishes a lab that is complete. */
+/** Registers a test that `finish` changes nothing in a lab that is already complete. */
 export function finishes(lab: RecipeLab): void {
   it('is finished without doing anything when nothing lacks', async () => {
     const before = await lab.nodes();

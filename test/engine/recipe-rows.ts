@@ -38,7 +38,9 @@ const commands: Readonly<Record<string, RowCommands>> = {
   openattic: { write: (row) => `oaconfig pools create ${row} 100 "$(hostname)"`, read: 'oaconfig pools' },
 };
 
-/** All other recipes have plain OVN. */
+/**
+ * Returns the commands that write and read test rows in a recipe's lab. Recipes without an entry above run plain OVN.
+ */
 export const rowCommands = (recipe: string): RowCommands => commands[recipe] ?? switches('ovn-nbctl');
 
 /** Runs a shell command in a node until it succeeds, since clients fail during an election. Returns its output. */

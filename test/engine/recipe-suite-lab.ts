@@ -16,8 +16,8 @@ import { runsWithTrials } from '../fakes/trials/backend.ts';
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
 /**
- * A backend on this machine's engine that tests call directly, with one lab. After a test that brought a node back, its
- * tunnels are checked.
+ * A Quorate backend on this machine's engine, which tests call directly to operate one lab. After a test that brought a
+ * node back, the lab's tunnels are checked.
  */
 export interface OpenLab {
   readonly name: string;
@@ -26,7 +26,7 @@ export interface OpenLab {
   readonly images: Images;
   readonly runs: Runs;
   readonly trials: Trials;
-  /** Resolves when a run is done. @throws with its error when it ends otherwise */
+  /** Waits for a run to succeed, and returns it. @throws with the run's error if it does not succeed */
   done(started: Promise<{ readonly runId: string }>): Promise<RunView>;
   nodes(): Promise<readonly string[]>;
   exec(node: string, ...command: string[]): Promise<ExecResult>;
@@ -37,7 +37,8 @@ export interface OpenLab {
 }
 
 /**
- * @param recipes replace the built-in ones, e.g. with shorter limits
+ * Creates a backend for one lab, and makes sure that its node image exists. It does not deploy the lab.
+ * @param recipes replace the built-in ones, e.g. with shorter timeouts
  * @param log a file in each node whose end is printed when a run fails
  */
 export async function openLab(
@@ -51,10 +52,10 @@ export async function openLab(
   const engine = noticingReturns(detected.engine, () => void broughtBack.set(name, checkTunnels));
   const images = new Images({ engine, resources });
   const labs = new Labs({ engine, recipes });
-  const only = () => Promise.resolve(engine);
+  const getEngine = () => Promise.resolve(engine);
   const alternatives = () => Promise.resolve({ others: [], dockerFix: null });
   const { runs, trials } = runsWithTrials({
-    engine: { ...engine, at: only, of: only, alternatives },
+    engine: { ...engine, at: getEngine, of: getEngine, alternatives },
     labs,
     images,
     recipes,
@@ -67,7 +68,7 @@ export async function openLab(
   };
   async function checkTunnels(): Promise<void> {
     const { nodes, networks } = await engine.list(name);
-    // A view can take seconds, so it is only asked for where there can be tunnels.
+    // Inspecting can take seconds, so only labs that can have tunnels are inspected.
     if (nodes.length > 1 && networks.some((network) => network.name === `${name}-underlay`))
       await expectTunnels(await labs.inspect(name, { timeout: 60_000 }), exec);
   }

@@ -6,30 +6,33 @@ import type { Exec } from './tunnels.ts';
 
 /** The lab under test, as recipe-specific checks see it. */
 export interface SuiteLab {
-  /** Names of its nodes now. */
+  /** Returns the names of the lab's current nodes. */
   nodes(): Promise<readonly string[]>;
   readonly exec: Exec;
 }
 
 /** Rows that a test writes to the product and expects on every node. */
 export interface SuiteRows {
-  /** Resolves once it is acknowledged. */
+  /** Writes a row, and resolves once the write is acknowledged. */
   write(lab: SuiteLab, name: string): Promise<void>;
   remove(lab: SuiteLab, name: string): Promise<void>;
-  /** Names of the rows in the copy a node has, or answers from. */
+  /** Returns the names of the rows in the node's own replica, or in the replica that the node reads from. */
   on(lab: SuiteLab, node: string): Promise<readonly string[]>;
 }
 
+/**
+ * Describes a recipe to the shared test suite: how to deploy it, what its nodes run, and how to check that it works.
+ */
 export interface RecipeSuite {
   readonly kind: string;
   readonly settings: Readonly<Record<string, Setting>>;
-  /** Names of daemons that a node restarts when they are killed, as `pkill -x` knows them. */
+  /** The names of the daemons that a node restarts when they are killed, as `pkill -x` matches them. */
   readonly daemons: readonly string[];
   /** `CapEff` of a node, as the kernel prints it. */
   readonly capabilities: string;
-  /** Roles of its networks. */
+  /** The roles of the lab's networks, e.g. `mgmt`. */
   readonly networks: readonly string[];
-  /** A database that every node has a part in. */
+  /** The id of a database in which every node takes part. */
   readonly database: string;
   /** Throws unless the product works on all nodes. */
   readonly works: (lab: SuiteLab) => Promise<void>;
@@ -39,17 +42,20 @@ export interface RecipeSuite {
     readonly dies: (lab: SuiteLab, node: string) => Promise<void>;
     readonly returns: (lab: SuiteLab, node: string) => Promise<void>;
   };
-  /** The daemon needs a quorum to shut down, so the engine kills the last nodes when the whole lab is stopped. */
+  /**
+   * Set if the daemon needs a quorum to shut down, so that the engine kills the last nodes when the whole lab is
+   * stopped.
+   */
   readonly lingers?: true;
-  /** Where each node keeps the log that tells why a run failed. */
+  /** The path of the log in each node that shows why a run failed. */
   readonly log?: string;
-  /** Each node has its data in a volume of its own. */
+  /** Set if each node stores its data in its own volume. */
   readonly data?: true;
-  /** There is no automatic promotion and no quorum. */
+  /** Set if failover is manual: there is no automatic promotion and no quorum. */
   readonly byHand?: true;
 }
 
-/** Defines tests that begin and end with a healthy lab. */
+/** A function that registers a group of tests, which begin and end with a healthy lab. */
 export type RecipeTests = (lab: RecipeLab) => void;
 
 /**

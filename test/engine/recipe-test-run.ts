@@ -6,9 +6,9 @@ import type { TestReport } from '../../electron/features/trials/recipe-test/repo
 import type { RecipeReview } from '../../shared/model/recipe-folder.ts';
 import { answer, startQuorate } from './quorate.ts';
 
-/** Runs `quorate recipe test`, however long it takes. */
-export async function recipeTest(...words: readonly string[]) {
-  const { exitCode, stdout, stderr } = await startQuorate(['recipe', 'test', ...words, '--yes', '--json']).ended;
+/** Runs `quorate recipe test` without a timeout. Returns its exit code, stderr, and a line for each failed check. */
+export async function recipeTest(...args: readonly string[]) {
+  const { exitCode, stdout, stderr } = await startQuorate(['recipe', 'test', ...args, '--yes', '--json']).ended;
   const report = JSON.parse(stdout) as TestReport;
   expect(report.cases, stderr).toBeDefined();
   const failed = report.cases.flatMap(({ id, checks }) =>
@@ -19,26 +19,29 @@ export async function recipeTest(...words: readonly string[]) {
   return { exitCode, stderr, failed };
 }
 
-/** What is recorded for a recipe's version. */
+/** Returns the stored test result of a recipe's current version. */
 export const recordOf = async (recipe: string) => (await answer<RecipeReview>('recipe', 'show', recipe)).test;
 
-/** Runs the full test of a shipped recipe, which has to pass and to be recorded. */
+/** Runs the full test of a shipped recipe, and expects it to pass and its result to be stored. */
 export async function expectFullPass(recipe: string): Promise<void> {
-  const began = Date.now();
+  const startedAt = Date.now();
   const { exitCode, stderr, failed } = await recipeTest(recipe);
   expect({ exitCode, failed }, stderr).toEqual({ exitCode: 0, failed: [] });
   const record = await recordOf(recipe);
   expect(record).toMatchObject({ passed: true, scope: 'full' });
-  expect(record?.endedAt).toBeGreaterThan(began);
+  expect(record?.endedAt).toBeGreaterThan(startedAt);
 }
 
-/** Runs the test of any recipe, or some of its cases, which has to pass. */
+/** Runs a recipe's test, or only the named cases, and expects it to pass. */
 export async function expectTroubles(recipe: string, ...only: readonly string[]): Promise<void> {
   const { exitCode, stderr, failed } = await recipeTest(recipe, ...only.flatMap((name) => ['--only', name]));
   expect({ exitCode, failed }, stderr).toEqual({ exitCode: 0, failed: [] });
 }
 
-/** A copy of a shipped recipe in a new temporary folder, with one change in its `recipe.yaml`. */
+/**
+ * Copies a shipped recipe to a new temporary folder, replaces `from` with `to` in its `recipe.yaml`, and renames it to
+ * `changed-<recipe>`. Returns the folder.
+ */
 export async function changedRecipe(recipe: string, from: string | RegExp, to: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'quorate-changed-'));
   await cp(join(import.meta.dirname, '..', '..', 'resources', 'recipes', recipe), folder, { recursive: true });

@@ -2,21 +2,21 @@ import type { Engine } from '../../electron/engines/engine.ts';
 import { until } from './until.ts';
 
 /**
- * Waits until each of these nodes runs this number of the backend's programs: one while the lab is observed, otherwise
- * none.
+ * Waits until each node runs `count` processes of `quorate-relay`, the backend's helper program. A node has one while
+ * its lab is observed, and otherwise none.
  */
 export async function relaysAre(
   engine: Pick<Engine, 'exec'>,
   nodes: readonly { readonly id: string }[],
   count: number,
 ): Promise<void> {
-  let now: readonly string[] = [];
+  let counts: readonly string[] = [];
   await until(
     async () => {
       const counted = nodes.map(({ id }) => engine.exec(id, ['pgrep', '-cx', 'quorate-relay'], { timeout: 5000 }));
-      now = (await Promise.all(counted)).map(({ stdout }) => stdout.trim());
-      return now.every((one) => one === String(count)) ? true : null;
+      counts = (await Promise.all(counted)).map(({ stdout }) => stdout.trim());
+      return counts.every((one) => one === String(count)) ? true : null;
     },
-    () => now,
+    () => counts,
   );
 }

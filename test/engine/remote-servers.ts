@@ -8,18 +8,19 @@ import ssh2 from 'ssh2';
 
 const dockerSocket = '/var/run/docker.sock';
 
+/** A local test server that makes this machine's Docker look like a remote engine. */
 export interface RemoteServer {
   readonly port: number;
-  /** How many connections there were. */
+  /** Returns the number of connections accepted so far. */
   readonly connections: () => number;
   close(): Promise<void>;
 }
 
-const portOf = (server: NetServer) => (server.address() as AddressInfo).port;
+const getPort = (server: NetServer) => (server.address() as AddressInfo).port;
 
 /**
- * An SSH server on this machine that only forwards to Docker's socket. The folder gets the keys and a program `ssh`
- * that uses them.
+ * Starts an SSH server on this machine that only forwards to Docker's socket. Writes the keys to `folder`, and a
+ * wrapper `bin/ssh` that uses them.
  */
 export async function startSshServer(folder: string): Promise<RemoteServer> {
   for (const name of ['host', 'user'])
@@ -33,9 +34,9 @@ export async function startSshServer(folder: string): Promise<RemoteServer> {
     client.on('authentication', (context) => (context.method === 'publickey' ? context.accept() : context.reject()));
     client.on('openssh.streamlocal', (accept, reject, { socketPath }: { socketPath: string }) => {
       if (socketPath !== dockerSocket) return reject();
-      const [near, far] = [accept(), connect(socketPath)];
-      near.pipe(far).pipe(near);
-      for (const end of [near, far]) end.on('error', () => undefined);
+      const [downstream, upstream] = [accept(), connect(socketPath)];
+      downstream.pipe(upstream).pipe(downstream);
+      for (const end of [downstream, upstream]) end.on('error', () => undefined);
     });
   });
   server.listen(0, '127.0.0.1');
@@ -55,11 +56,11 @@ export async function startSshServer(folder: string): Promise<RemoteServer> {
 }
 
 /**
- * A TLS server in front of Docker's socket that demands a certificate. The folder gets `ca.pem`, `cert.pem` and
- * `key.pem`.
+ * Starts a TLS proxy to Docker's socket that requires a client certificate. Writes `ca.pem`, `cert.pem` and `key.pem`
+ * to `folder`.
  */
 export async function startTlsServer(folder: string): Promise<RemoteServer> {
-  const openssl = (...words: readonly string[]) => execFileSync('openssl', words, { cwd: folder, stdio: 'pipe' });
+  const openssl = (...args: readonly string[]) => execFileSync('openssl', args, { cwd: folder, stdio: 'pipe' });
   const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes'];
   openssl(
     'req',
@@ -94,15 +95,15 @@ export async function startTlsServer(folder: string): Promise<RemoteServer> {
       requestCert: true,
       rejectUnauthorized: true,
     },
-    (near) => {
+    (downstream) => {
       count++;
-      const far = connect(dockerSocket);
-      near.pipe(far).pipe(near);
-      for (const end of [near, far]) end.on('error', () => undefined);
+      const upstream = connect(dockerSocket);
+      downstream.pipe(upstream).pipe(downstream);
+      for (const end of [downstream, upstream]) end.on('error', () => undefined);
     },
   );
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const close = async () => void server.close();
-  return { port: portOf(server), connections: () => count, close };
+  return { port: getPort(server), connections: () => count, close };
 }

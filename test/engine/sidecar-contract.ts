@@ -4,20 +4,20 @@ import { fault, type LinkLab } from './link-lab.ts';
 
 const poll = { timeout: 30_000, interval: 200 };
 
-/** Tests what is special where sidecars apply the faults. */
-export function testSidecars(at: ContractLab, lab: LinkLab): void {
-  const names = () => at.engine.sidecars.list(at.lab);
+/** Registers the link fault tests that are specific to engines on which sidecar containers apply the faults. */
+export function testSidecars(fixture: ContractLab, lab: LinkLab): void {
+  const listSidecars = () => fixture.engine.sidecars.list(fixture.lab);
   const underlay = { network: 'underlay' } as const;
-  /** Node 2 applies both: one with rules, and one with a tap. */
-  const ofNode2 = [fault(1, 2), fault(2, 3, { loss: 100, ...underlay })];
-  const passes = async () => [await lab.arrived(1, 2), await lab.arrived(2, 3, underlay)];
+  /** Two faults that node 2's sidecar applies: one with rules, and one with a tap device. */
+  const node2Faults = [fault(1, 2), fault(2, 3, { loss: 100, ...underlay })];
+  const countArrivals = async () => [await lab.arrived(1, 2), await lab.arrived(2, 3, underlay)];
   const run = async (command: readonly string[], until = signal) => {
-    const node = await at.found(lab.id(1));
-    return at.engine.sidecars.run({ node, purpose: 'test', image: await lab.image(), command, needs: [] }, until);
+    const node = await fixture.found(lab.id(1));
+    return fixture.engine.sidecars.run({ node, purpose: 'test', image: await lab.image(), command, needs: [] }, until);
   };
 
   it('the kernel can do all that they need', async () => {
-    expect(await at.engine.links.check?.(await lab.image())).toMatchObject([
+    expect(await fixture.engine.links.check?.(await lab.image())).toMatchObject([
       { works: true },
       { works: true },
       { works: true },
@@ -36,14 +36,14 @@ export function testSidecars(at: ContractLab, lab: LinkLab): void {
     const stop = new AbortController();
     await run(['sleep', '600'], stop.signal);
     stop.abort();
-    await expect.poll(names, poll).toEqual([]);
+    await expect.poll(listSidecars, poll).toEqual([]);
   });
 
   it('virtual IP addresses of a peer have its faults', async () => {
-    const shared = `${at.net}.31.100`;
+    const shared = `${fixture.net}.31.100`;
     await lab.set(fault(1, 2), fault(3, 1, { delayMs: 600 }));
-    // Some engines give it another Ethernet address.
-    await at.engine.nodes.kill(lab.id(1));
+    // Some engines give a restarted node a different Ethernet address.
+    await fixture.engine.nodes.kill(lab.id(1));
     await lab.start(1);
     const [, device = ''] = (await lab.beside(1, 'ip', '-o', 'address', 'show', 'to', lab.address(1))).split(' ');
     await lab.beside(1, 'ip', 'address', 'add', `${shared}/24`, 'dev', device);
@@ -53,41 +53,41 @@ export function testSidecars(at: ContractLab, lab: LinkLab): void {
   });
 
   it('a restart by hand ends the faults that this node applied, and only the others are shown', async () => {
-    await lab.set(...ofNode2, fault(2, 1));
-    await lab.byHand('restart', '-t', '0', `${at.lab}-node-2`);
+    await lab.set(...node2Faults, fault(2, 1));
+    await lab.byHand('restart', '-t', '0', `${fixture.lab}-node-2`);
     await lab.greet(2);
     expect(await lab.shown()).toEqual([fault(2, 1)]);
-    expect([await lab.arrived(2, 1), ...(await passes())]).toEqual([0, 1, 1]);
-    await at.engine.nodes.kill(lab.id(2));
+    expect([await lab.arrived(2, 1), ...(await countArrivals())]).toEqual([0, 1, 1]);
+    await fixture.engine.nodes.kill(lab.id(2));
     await lab.start(2);
     expect(await lab.shown()).toEqual([fault(2, 1)]);
-    expect(await names()).toHaveLength(1);
+    expect(await listSidecars()).toHaveLength(1);
   });
 
   it.each([
     ['its container is killed', (name: string) => ['kill', name]],
     ['its container is removed', (name: string) => ['rm', '--force', name]],
-    ['its program is killed', (name: string) => ['exec', name, 'sh', '-c', killing('quorate-links')]],
-    ['its nft is killed', (name: string) => ['exec', name, 'sh', '-c', killing('nft')]],
+    ['its program is killed', (name: string) => ['exec', name, 'sh', '-c', buildKillScript('quorate-links')]],
+    ['its nft is killed', (name: string) => ['exec', name, 'sh', '-c', buildKillScript('nft')]],
   ])('nothing acts or is shown after %s', async (_how, words) => {
-    await lab.set(...ofNode2);
-    expect(await passes()).toEqual([0, 0]);
-    const [name = ''] = await names();
-    // An exec can end with its container.
+    await lab.set(...node2Faults);
+    expect(await countArrivals()).toEqual([0, 0]);
+    const [name = ''] = await listSidecars();
+    // The exec may fail, because its container exits.
     await lab.byHand(...words(name)).catch(() => undefined);
-    await expect.poll(names, poll).toEqual([]);
-    expect([await lab.shown(), await passes()]).toEqual([[], [1, 1]]);
+    await expect.poll(listSidecars, poll).toEqual([]);
+    expect([await lab.shown(), await countArrivals()]).toEqual([[], [1, 1]]);
   });
 
   it('healing leaves no rule, filter or device, also none of the sidecars that were killed', async () => {
-    await lab.set(...ofNode2);
+    await lab.set(...node2Faults);
     await lab.change(() => []);
     expect(await lab.beside(2, 'sh', '-c', 'nft list tables; tc qdisc; ip link')).not.toMatch(/quorate|clsact/);
   });
 
   it('a change that fails on one node is taken back on the others', async () => {
     await lab.set(fault(1, 2));
-    // The program refuses a negative number, as it does what a kernel lacks.
+    // The sidecar's program refuses a negative port, in the same way as a feature that the kernel lacks.
     await expect(lab.set(fault(3, 2), fault(2, 1), fault(3, 1, { delayMs: 5, port: -1 }))).rejects.toMatchObject({
       code: 'engine/refused',
       detail: expect.stringContaining('port=-1') as string,
@@ -96,17 +96,17 @@ export function testSidecars(at: ContractLab, lab: LinkLab): void {
   });
 
   it('faults go on in the next container of a node, and end with its last one', async () => {
-    await lab.set(...ofNode2);
-    await at.engine.nodes.remove(lab.id(2), { keepVolumes: true });
+    await lab.set(...node2Faults);
+    await fixture.engine.nodes.remove(lab.id(2), { keepVolumes: true });
     expect(await lab.shown()).toEqual([]);
     await lab.add(2);
-    expect([await lab.shown(), await passes()]).toEqual([ofNode2, [0, 0]]);
+    expect([await lab.shown(), await countArrivals()]).toEqual([node2Faults, [0, 0]]);
     await run(['sleep', '600']);
-    await at.removeNodes();
-    expect(await names()).toEqual([]);
+    await fixture.removeNodes();
+    expect(await listSidecars()).toEqual([]);
   });
 }
 
-/** Kills the process of that name. The image has no pgrep. */
-const killing = (program: string) =>
+/** Returns a script that kills the processes of this name. The image has no pgrep. */
+const buildKillScript = (program: string) =>
   `for p in /proc/[0-9]*; do [ "$(cat $p/comm)" = ${program} ] && kill -9 \${p#/proc/}; done`;

@@ -17,22 +17,29 @@ export interface Subject {
   close(): Promise<void>;
 }
 
-/** An engine to test that is not opened yet. */
+/** Describes an engine to test, and opens it on demand. */
 export interface SubjectSource {
   readonly name: 'fake' | 'docker' | 'podman' | 'vm' | 'incus';
-  /** First two bytes of its subnets. They differ, because both real engines are on the same machine. */
+  /**
+   * The first two bytes of the engine's test subnets. Each engine has different ones, because the real engines share
+   * one machine.
+   */
   readonly net: string;
-  /** Why this machine does not have it. Its tests are skipped then. */
+  /** The reason why this machine does not have the engine. If it is set, the engine's tests are skipped. */
   readonly missing?: string;
   open(): Promise<Subject>;
 }
 
 /**
- * Each engine has its own, since virtual machines and Incus get theirs from the container engine, and remove it there.
+ * Returns the tag of an engine's test image. Each engine has its own tag, because virtual machines and Incus get their
+ * image from the container engine, and remove it there.
  */
 export const imageFor = (name: SubjectSource['name']): string => `quorate/contract:${name}-${process.pid}`;
 
-/** The fake engine and the container engines. @throws if this machine has none of them */
+/**
+ * Lists the fake engine, Docker and Podman, and marks those that are missing.
+ * @throws if this machine has neither Docker nor Podman
+ */
 export async function findSubjects(): Promise<readonly SubjectSource[]> {
   const found: SubjectSource[] = [{ name: 'fake', net: '10.210', open: openFake }];
   const kinds = [
@@ -69,7 +76,7 @@ function openFake(): Promise<Subject> {
   return Promise.resolve({ engine, image, close: () => Promise.resolve() });
 }
 
-/** Virtual machines of this computer, with the images of its container engine. */
+/** The engine that runs nodes as virtual machines on this computer, with the images of its container engine. */
 export const machines: SubjectSource = { name: 'vm', net: '10.213', open: () => openReal('vm') };
 
 async function detect(name: 'docker' | 'podman' | 'vm') {
@@ -98,7 +105,7 @@ async function openReal(name: 'docker' | 'podman' | 'vm'): Promise<Subject> {
 }
 
 /**
- * Builds an image that only sleeps. The label makes it an image of its own: builds from one Dockerfile are one image
+ * Builds an image that only sleeps. The label makes the image unique: builds from the same Dockerfile yield one image
  * with several tags, and Docker removes such a tag even while a container uses it.
  */
 export async function buildImage(engine: Engine, tag: string): Promise<void> {

@@ -7,9 +7,13 @@ import { Terminals } from '../../electron/features/terminals/terminals.ts';
 import { until } from './until.ts';
 import { buildImage } from './subjects.ts';
 
+/** The default size of test terminals. */
 export const size = { cols: 80, rows: 24 };
 
-/** An idle node for all tests of a file, and new terminals for each test. */
+/**
+ * Sets up the fixture for terminal tests: one idle node for all tests of a file, and a new `Terminals` registry for
+ * each test.
+ */
 export function useNode() {
   const lab = `door-${randomBytes(3).toString('hex')}`;
   const subnet = `10.213.${20 + ((randomBytes(1)[0] ?? 0) % 200)}`;
@@ -74,12 +78,14 @@ export function useNode() {
     /** Opens a terminal on the node, a new one unless a key is given. */
     open: (key = `key-${(counter += 1)}`, of = size) => terminals.open({ lab, node: 'node-1', key, ...of }),
     page: (terminalId: string, options: { acks?: boolean } = {}) => page(terminals, terminalId, options),
-    /** Number of processes on the node. */
+    /** Returns the number of processes on the node. */
     processes: async (): Promise<number> => {
       const { stdout } = await engine.exec(nodeId, ['sh', '-c', 'set -- /proc/[0-9]*; echo $#'], { timeout: 5000 });
       return Number(stdout.trim());
     },
-    /** Number of processes on the node that belong to this terminal, or to any terminal if no id is given. */
+    /**
+     * Returns the number of the node's processes that belong to this terminal, or to any terminal if no id is given.
+     */
     shells: async (terminalId = ''): Promise<number> => {
       const script = 'grep -lsaz "QUORATE_TERMINAL=$1" /proc/[0-9]*/environ | grep -vc "/proc/$$/"; true';
       const { stdout } = await engine.exec(nodeId, ['sh', '-c', script, 'sh', terminalId], { timeout: 5000 });
@@ -88,10 +94,13 @@ export function useNode() {
   };
 }
 
-/** Bytes of output that a page keeps, from its end. */
+/** The number of trailing output bytes that a simulated page retains. */
 const keptBytes = 2_000_000;
 
-/** A page that shows a terminal. It collects the output as text, and acknowledges it unless `acks` is false. */
+/**
+ * Simulates a page of the app that shows a terminal. It collects the output as text, and acknowledges it unless `acks`
+ * is false.
+ */
 function page(terminals: Terminals, terminalId: string, options: { acks?: boolean }) {
   let kept: Buffer[] = [];
   let keptLength = 0;
@@ -115,11 +124,11 @@ function page(terminals: Terminals, terminalId: string, options: { acks?: boolea
   });
   return {
     text,
-    saw: (wanted: string, limit = 30_000) =>
+    saw: (expectedText: string, timeoutMs = 30_000) =>
       until(
-        () => (text().includes(wanted) ? true : null),
+        () => (text().includes(expectedText) ? true : null),
         () => text().slice(-2000),
-        limit,
+        timeoutMs,
       ),
     source,
     type: (keys: string) => source.write(Buffer.from(keys)),
@@ -133,22 +142,29 @@ function page(terminals: Terminals, terminalId: string, options: { acks?: boolea
   };
 }
 
-/** Repeats `probe` until `isIt` accepts its value. @throws with the last value after `limit` milliseconds */
-export async function untilIs<T>(probe: () => T | Promise<T>, isIt: (value: T) => boolean, limit = 30_000): Promise<T> {
-  let seen: T | undefined;
-  const ask = async () => ((seen = await probe()), isIt(seen) ? { value: seen } : null);
-  return (await until(ask, () => seen, limit)).value;
+/**
+ * Repeats `probe` until `isExpected` accepts its value, and returns that value.
+ * @throws with the last value after `timeoutMs`
+ */
+export async function untilIs<T>(
+  probe: () => T | Promise<T>,
+  isExpected: (value: T) => boolean,
+  timeoutMs = 30_000,
+): Promise<T> {
+  let lastValue: T | undefined;
+  const poll = async () => ((lastValue = await probe()), isExpected(lastValue) ? { value: lastValue } : null);
+  return (await until(poll, () => lastValue, timeoutMs)).value;
 }
 
 /** Repeats `probe` until it has returned the same number ten times in a row. */
 export async function untilStill(probe: () => number): Promise<number> {
-  let seen = Number.NaN;
+  let lastValue = Number.NaN;
   let times = 0;
   return untilIs(
     () => {
       const value = probe();
-      times = value === seen ? times + 1 : 0;
-      seen = value;
+      times = value === lastValue ? times + 1 : 0;
+      lastValue = value;
       return value;
     },
     () => times === 10,

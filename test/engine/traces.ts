@@ -4,8 +4,9 @@ import { Networks, recipes } from '../../electron/products/index.ts';
 import type { ByHandLab } from './by-hand-lab.ts';
 
 /**
- * `packet` is `icmp`, or e.g. `tcp 22`. `way` is a pattern for the names of the hops that it reaches. `arrives` is null
- * if there is no interface at which a real packet could be awaited.
+ * A test case for OVN packet traces. `packet` is `icmp`, or e.g. `tcp 22`. `way` is a pattern for the names of the hops
+ * that the packet reaches. `says` is text that the trace must contain. `arrives` is whether a real packet arrives, or
+ * null if there is no interface on which to await it.
  */
 export type Case = readonly [
   from: string,
@@ -19,18 +20,18 @@ export type Case = readonly [
 /** Waits until all chassis have the latest changes. */
 export const sync = (lab: ByHandLab) => lab.on('node-1', 'ovn-nbctl', '--timeout=60', '--wait=hv', 'sync');
 
-/** Runs a script of `test/fixtures/networks/`. */
+/** Builds a logical network by running a script from `test/fixtures/networks/`. */
 export const build = (lab: ByHandLab, file: string) =>
   lab.on('node-1', 'sh', '-ec', readFileSync(new URL(`../fixtures/networks/${file}.sh`, import.meta.url), 'utf8'));
 
-/** Traces a packet and sends it for real. */
+/** Traces a packet through the logical network, and also sends a real one. */
 export function trace({ open }: ByHandLab, from: string, to: string, packet: string) {
   const [protocol, port] = packet.split(' ') as ['icmp' | 'tcp' | 'udp', string?];
-  const asked = { from, to, protocol, ...(port === undefined ? {} : { port: Number(port) }), send: true };
-  return new Networks({ ...open, recipes }).trace(open.name, asked, new AbortController().signal);
+  const request = { from, to, protocol, ...(port === undefined ? {} : { port: Number(port) }), send: true };
+  return new Networks({ ...open, recipes }).trace(open.name, request, new AbortController().signal);
 }
 
-/** The trace and the real packet both do what the case says. */
+/** Checks that both the trace and the real packet behave as the test case expects. */
 export async function expectTrace(lab: ByHandLab, [from, to, packet, way, says, arrives]: Case): Promise<void> {
   const { hops, delivered, sent, simulation } = await trace(lab, from, to, packet);
   const reached = hops.filter(({ state }) => state !== 'unreached');

@@ -11,20 +11,21 @@ export type Exec = (
 ) => Promise<{ exitCode: number; stdout: string; stderr: string }>;
 
 /**
- * Milliseconds for one port to reach another. An `ovn-controller` that found nobody at the Southbound's address tries
- * again after 8 s, for 8 s (OVN 23.03): where that address had to move first, its node has no actions for as long.
+ * The timeout for one port to reach another. An `ovn-controller` that found no server at the Southbound address waits 8
+ * s, and then tries again for 8 s (OVN 23.03). If that address had to move first, its node has no actions for that
+ * long.
  */
-const limit = 60_000;
+const pingTimeoutMs = 60_000;
 
 /** One end of a connection between workloads. */
 export interface WorkloadAt {
   readonly node: string;
-  /** Its interface. */
+  /** The workload's network interface. */
   readonly device: string;
   readonly address: string;
 }
 
-/** The workload that a deploy gives a node. */
+/** Returns the demo workload that a deploy creates on a node. */
 export const workloadOf = (node: string): WorkloadAt => ({
   node,
   device: node.replace('node-', 'vm'),
@@ -32,8 +33,8 @@ export const workloadOf = (node: string): WorkloadAt => ({
 });
 
 /**
- * One workload downloads from another over TCP. Unlike a ping, this fails if full packets do not fit the tunnel, or
- * have wrong checksums.
+ * Checks that one workload can download from another over TCP. Unlike a ping, this fails if full packets do not fit the
+ * tunnel, or have wrong checksums.
  */
 export async function expectDownload(
   exec: Exec,
@@ -58,7 +59,7 @@ export async function expectDownload(
   throw new Error(`${what}. ${got.stderr}${served.stderr}`);
 }
 
-/** The workload of each node pings all others, and downloads from the next one. */
+/** Checks that each node's workload can ping all others, and download from the next one. */
 export async function expectWorkloads(nodes: readonly string[], exec: Exec): Promise<void> {
   await pingAll(nodes, exec);
   if (nodes.length < 2) return;
@@ -66,7 +67,10 @@ export async function expectWorkloads(nodes: readonly string[], exec: Exec): Pro
   await Promise.all(nodes.map((node, index) => expectDownload(exec, workloadOf(node), next(index))));
 }
 
-/** The first packet to a peer may be lost while its address is asked for. */
+/**
+ * Pings between all pairs of workloads. It retries, because the first packet to a peer may be lost during address
+ * resolution.
+ */
 async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
   const reachesOthers = async (from: string) => {
     for (const to of nodes.filter((name) => name !== from)) {
@@ -79,7 +83,7 @@ async function pingAll(nodes: readonly string[], exec: Exec): Promise<void> {
           return exitCode === 0 ? true : null;
         },
         () => `no packet through the tunnel from ${from} to ${to}: ${last}`,
-        limit,
+        pingTimeoutMs,
       );
     }
   };
@@ -97,17 +101,17 @@ export function expectTunnels({ request, networks, nodes }: LabView, exec: Exec)
 }
 
 /**
- * The labs in which the current test has brought a node back, with the check of their tunnels. `openLab` and `quorate`
- * add them, and `tunnels-after-each.ts` runs the checks.
+ * The pending tunnel checks by lab name, for the labs in which the current test has brought a node back. `openLab` and
+ * `quorate` add them, and `tunnels-after-each.ts` runs them.
  */
 export const broughtBack = new Map<string, () => Promise<void>>();
 
 /**
- * The same engine, which calls `onReturn` when a node is started again, resumed, reconnected or restored from a
+ * Wraps an engine so that it calls `onReturn` when a node is restarted, resumed, reconnected or restored from a
  * snapshot.
  */
 export function noticingReturns(engine: Engine, onReturn: () => void): Engine {
-  /** Nodes that are yet to run for the first time. */
+  /** The IDs of new nodes that have not been started yet. Their first start is not a return. */
   const fresh = new Set<string>();
   const nodes = forward(() => engine.nodes, {
     create: async (spec, signal) => {
@@ -120,7 +124,7 @@ export function noticingReturns(engine: Engine, onReturn: () => void): Engine {
       return engine.nodes.start(id);
     },
     unpause: (id) => engine.nodes.unpause(id).then(onReturn),
-    connect: (...asked) => engine.nodes.connect(...asked).then(onReturn),
+    connect: (...args) => engine.nodes.connect(...args).then(onReturn),
   });
   // A spread would read `traits`, which throws while no engine has been found yet.
   const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(engine)) as Engine;

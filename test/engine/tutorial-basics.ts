@@ -1,8 +1,8 @@
 import { inNode } from './recipe-rows.ts';
 
 /**
- * What tutorials need and engines differ in: a namespace, IPv6, and the provider network. For an OVN lab with
- * `namespaces=true`.
+ * Checks the features that OVN tutorials need and in which engines differ: network namespaces, IPv6, and the provider
+ * network. The lab must be an OVN lab with `namespaces=true`.
  */
 export async function expectTutorialBasics(lab: string): Promise<void> {
   const steps = [

@@ -7,11 +7,14 @@ const usage = `Usage: node test/other-engines/start.mjs ${Object.keys(catalog).j
 const say = (line: string) => process.stderr.write(`${line}\n`);
 const isName = (word: string): word is OtherEngineName => Object.hasOwn(catalog, word);
 
-/** Runs an engine until the command has ended, or without one until a signal. Returns the exit code. */
-async function byHand(words: readonly string[]): Promise<number> {
-  const end = words.includes('--') ? words.indexOf('--') : words.length;
-  const [name = '', ...images] = words.slice(0, end);
-  const [program, ...rest] = words.slice(end + 1);
+/**
+ * The command behind `start.mjs`, for manual testing. It starts one of the other engines, and keeps it running until
+ * the given command exits or, without a command, until a signal arrives. Returns the exit code.
+ */
+async function main(argv: readonly string[]): Promise<number> {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  const [name = '', ...images] = argv.slice(0, end);
+  const [program, ...programArgs] = argv.slice(end + 1);
   if (!isName(name)) {
     say(usage);
     return 2;
@@ -26,7 +29,7 @@ async function byHand(words: readonly string[]): Promise<number> {
     await other.provideImages(images);
     say(`${name} ${other.version} is ready. A shell beside it: nsenter --all --target $(pgrep -P ${other.pid}) sh`);
     if (program !== undefined) {
-      const child = spawn(program, rest, { stdio: 'inherit', env: { ...process.env, ...other.environment } });
+      const child = spawn(program, programArgs, { stdio: 'inherit', env: { ...process.env, ...other.environment } });
       const [code] = (await once(child, 'exit')) as [number | null];
       return code ?? 1;
     }
@@ -38,4 +41,4 @@ async function byHand(words: readonly string[]): Promise<number> {
   }
 }
 
-process.exitCode = await byHand(process.argv.slice(2));
+process.exitCode = await main(process.argv.slice(2));

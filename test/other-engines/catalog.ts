@@ -4,16 +4,19 @@ export interface DebianPackages {
   readonly packages: readonly string[];
 }
 
-/** What `serve.sh` needs, and Podman with the packages that it recommends. */
+/** The packages that `serve.sh` needs, plus Podman and the packages that it recommends. */
 const base = [
   ...['base-files', 'coreutils', 'dash', 'libc-bin', 'mount', 'util-linux', 'iproute2', 'iptables', 'nftables'],
   ...['podman', 'crun', 'catatonit', 'aardvark-dns', 'passt', 'uidmap'],
 ];
 const stable: DebianPackages = { suite: 'trixie', packages: base };
-// Without the first of these, apt would choose all of systemd.
+// Without `systemd-standalone-sysusers`, apt would install all of systemd.
 const testing: DebianPackages = { suite: 'forky', packages: [...base, 'systemd-standalone-sysusers', 'docker.io'] };
 
-/** The engines, by the names that `serve.sh` knows. `oldest` is the major version that a test can rely on. */
+/**
+ * The container engines that tests can run in addition to the machine's own, by the names that `serve.sh` knows.
+ * `oldest` is the lowest major version that a test can rely on.
+ */
 export const catalog = {
   docker: { kind: 'docker', oldest: 28, from: testing },
   podman: { kind: 'podman', oldest: 5, from: stable },

@@ -16,7 +16,7 @@ import { Images } from '../../electron/engines/images/images.ts';
 
 const resources = join(import.meta.dirname, '..', '..', 'resources', 'images');
 
-/** Removes the labs and snapshots of an earlier run. The node images stay. */
+/** Removes the labs and snapshots that an earlier test run left in an engine. The node images stay. */
 export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Promise<void> {
   const containers = await api.json<readonly { readonly Id: string }[]>({
     method: 'GET',
@@ -36,8 +36,8 @@ export async function emptyEngine(api: DockerApi, kind: 'docker' | 'podman'): Pr
 }
 
 /**
- * Copies the node images that an engine lacks from the Docker of the machine, which builds them first if necessary.
- * Removes the copies of images that the machine no longer has.
+ * Copies the node images that an engine lacks from the machine's own Docker, which builds them first if necessary. Also
+ * removes unused images that the machine's Docker does not have.
  * @param names folders of `resources/images`, or recipes
  */
 export async function copyImages(

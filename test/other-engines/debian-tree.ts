@@ -9,15 +9,19 @@ import type { DebianPackages } from './catalog.ts';
 const run = promisify(execFile);
 const script = join(import.meta.dirname, 'unpack.sh');
 
-/** Shared by all clones. Not below a home folder, since the path of a socket has at most 107 bytes. */
+/**
+ * The cache folder for downloaded engines, shared by all clones. It is not below a home folder, because a socket path
+ * has at most 107 bytes.
+ */
 export const cache = process.env['QUORATE_ENGINES_CACHE'] ?? '/var/cache/quorate-engines';
 
-/** This machine cannot provide an engine. The message says why. */
+/** Thrown if this machine cannot provide an engine. The message says why. */
 export class Unavailable extends Error {}
 
 /**
- * The folder with these packages and all that they depend on. Downloads them if they are not in the cache.
- * @throws Unavailable if there is no mirror, or the packages cannot be downloaded
+ * Returns a folder in which these Debian packages and their dependencies are unpacked. Downloads them if they are not
+ * in the cache.
+ * @throws EngineUnavailableError if there is no mirror, or the packages cannot be downloaded
  */
 export async function debianTree({ suite, packages }: DebianPackages): Promise<string> {
   const hash = createHash('sha256')
@@ -25,7 +29,7 @@ export async function debianTree({ suite, packages }: DebianPackages): Promise<s
     .update(packages.join(' '));
   const tree = join(cache, `${suite}-${hash.digest('hex').slice(0, 8)}`);
   if (existsSync(tree)) return tree;
-  const mirror = await debianMirror();
+  const mirror = await findDebianMirror();
   await mkdir(cache, { recursive: true });
   try {
     await run('sh', [script, tree, mirror, suite, ...packages], { timeout: 600_000 });
@@ -37,11 +41,11 @@ export async function debianTree({ suite, packages }: DebianPackages): Promise<s
   return tree;
 }
 
-async function debianMirror(): Promise<string> {
-  const ask = () =>
+async function findDebianMirror(): Promise<string> {
+  const queryApt = () =>
     run('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Created-By: Packages', 'Label: Debian']);
   const chosen = process.env['QUORATE_DEBIAN_MIRROR'];
-  const mirror = chosen ?? (await ask()).stdout.split('\n')[0] ?? '';
+  const mirror = chosen ?? (await queryApt()).stdout.split('\n')[0] ?? '';
   if (mirror !== '') return mirror;
   throw new Unavailable('apt knows no mirror of Debian: run `apt-get update`, or set QUORATE_DEBIAN_MIRROR');
 }

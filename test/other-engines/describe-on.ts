@@ -4,9 +4,9 @@ import type { OtherEngineName } from './catalog.ts';
 import { startOtherEngine, whyUnavailable, type OtherEngine } from './other-engine.ts';
 
 /**
- * A suite whose tests run with an engine beside the machine's own. Meanwhile `process.env` selects that engine, so
- * `quorate()` and `openEngine()` use it. If this machine cannot provide it, the reason is printed and the tests are
- * skipped.
+ * Registers a suite whose tests run on an additional engine, not the machine's own. While they run, `process.env`
+ * selects that engine, so `quorate()` and `openEngine()` use it. If this machine cannot provide it, the reason is
+ * printed and the tests are skipped.
  * @param images folders of `resources/images` that the tests need
  * @param define defines the tests. Its argument returns the engine while they run
  */

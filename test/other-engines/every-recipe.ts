@@ -10,16 +10,19 @@ import { until } from '../engine/until.ts';
 import { allTrials, labLife } from './lab-life.ts';
 import type { OtherEngine } from './other-engine.ts';
 
-/** The images that {@link everyRecipe} needs. */
+/** The images that {@link testEveryRecipe} needs. */
 export const allImages = [...nodeImages(recipes), 'etcd', netImage];
 
-/** With the default of MicroOVN, each election would take 16 s. */
+/** Deploy settings by recipe. With MicroOVN's default timer, each election would take 16 s. */
 const settings: Readonly<Record<string, readonly string[]>> = { microovn: ['electionTimer=1000'] };
 
-/** Tests the life of a lab of each recipe, and what else differs between engines. */
+/**
+ * Registers a lifecycle test for each recipe on another engine, and tests of other behaviour that differs between
+ * engines.
+ */
 export function everyRecipe(other: () => OtherEngine): void {
   for (const kind of [...recipes.keys(), 'etcd']) labLife(other, kind, settings[kind] ?? [], allTrials);
-  // Its load balancer is the only node that does not run as root.
+  // This variant's load balancer is the only node that does not run as root.
   labLife(other, 'ovn-pacemaker', ['address=haproxy'], ['snapshot']);
 
   it('has what tutorials of OVN need', async ({ onTestFinished }) => {
@@ -51,13 +54,13 @@ export function everyRecipe(other: () => OtherEngine): void {
   });
 }
 
-/** For engines that run as root. */
+/** Registers a test that an LXD node can run a nested instance. It is only for engines that run as root. */
 export function runsInstances(): void {
   it('runs an instance in a node of LXD', async ({ onTestFinished }) => {
     onTestFinished(async () => void (await quorate('destroy', 'nested', '--yes')));
     await run('deploy', 'lxd', '--name', 'nested', '--nodes', '1', '--set', 'instances=true');
     await inNode('nested', 'node-1', 'lxc image import -q /usr/local/share/quorate/tiny.tar.gz --alias tiny');
-    // It would read a configuration from its input.
+    // Without the redirection, `lxc launch` would read a configuration from stdin.
     await inNode('nested', 'node-1', 'lxc launch -q tiny c1 </dev/null');
     expect(await inNode('nested', 'node-1', 'lxc exec c1 -- hostname </dev/null')).toBe('c1');
   });

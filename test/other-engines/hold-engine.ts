@@ -8,19 +8,19 @@ import { accepts } from '../../electron/lib/accepts.ts';
 import type { OtherEngineName } from './catalog.ts';
 import { cache } from './debian-tree.ts';
 
-/** An engine that runs until `release`, or until this process ends. */
+/** A running engine, which lives until `release` is called or this process exits. */
 export interface HeldEngine {
-  /** The folder with its data and its log. No other engine uses it meanwhile. */
+  /** The engine's slot: a locked folder with its data and its log. */
   readonly slot: string;
   readonly socketPath: string;
-  /** Resolves when all its processes have ended. */
+  /** Stops the engine, and resolves when all its processes have exited. */
   release(): Promise<void>;
 }
 
-/** Exit code of `hold.sh` if another process has the slot. */
-const taken = 75;
-/** Milliseconds until the socket must accept connections. */
-const startTimeout = 90_000;
+/** The exit code of `hold.sh` if another process holds the slot. */
+const slotTakenExitCode = 75;
+/** The time within which the socket must accept connections. */
+const startTimeoutMs = 90_000;
 
 /** Starts an engine in the first of its slots that is free. @throws with the end of its log if it does not listen */
 export async function holdEngine(name: OtherEngineName, tree: string): Promise<HeldEngine> {
@@ -30,13 +30,14 @@ export async function holdEngine(name: OtherEngineName, tree: string): Promise<H
   }
 }
 
+/** Starts an engine in one slot, and waits for its socket. Returns null if another process holds the slot. */
 async function holdSlot(slot: string, name: OtherEngineName, tree: string): Promise<HeldEngine | null> {
-  // In a process group of its own, so that it can still clean up when ours is killed.
+  // The script gets its own process group, so that it can still clean up if ours is killed.
   const child = spawn('sh', [join(import.meta.dirname, 'hold.sh'), slot, tree, name], { detached: true });
   child.stdin.on('error', () => undefined);
   const ended = Promise.all([text(child.stderr), once(child, 'exit')]).then(([printed]) => printed.trim());
   const isHeld = await Promise.race([once(child.stdout, 'data').then(() => true), ended.then(() => false)]);
-  if (child.exitCode === taken) return null;
+  if (child.exitCode === slotTakenExitCode) return null;
   if (!isHeld) throw new Error(`${name} could not use ${slot}: ${await ended}`);
 
   const release = async () => {
@@ -45,9 +46,9 @@ async function holdSlot(slot: string, name: OtherEngineName, tree: string): Prom
     if (child.exitCode !== 0) throw new Error(`${name} did not end cleanly: ${printed}`);
   };
   const socketPath = join(slot, 'run', 'socket');
-  const until = Date.now() + startTimeout;
+  const deadlineAt = Date.now() + startTimeoutMs;
   while (!(await accepts(socketPath))) {
-    if (child.exitCode !== null || Date.now() > until) {
+    if (child.exitCode !== null || Date.now() > deadlineAt) {
       await release();
       const log = await readFile(join(slot, 'log'), 'utf8');
       throw new Error(`${name} did not start. The end of its log:\n${log.slice(-2000)}`);

@@ -18,16 +18,16 @@ const faults = {
   cut: { repair: 'restore', shown: { state: 'running', cut: true } },
 } as const satisfies Record<string, { repair: string; shown: Partial<NodeView> }>;
 
-/** What happens to a lab between its deploy and its end. */
+/** A fault or operation that the test applies to a lab between deploy and destroy. */
 export type Trial = keyof typeof faults | 'snapshot' | 'partition';
 export const allTrials: readonly Trial[] = ['stop', 'kill', 'pause', 'cut', 'partition', 'snapshot'];
 
-/** Every recipe has this node, and comes back from its loss without help. */
+/** The node to break. Every recipe has this node, and recovers from its loss automatically. */
 const victim = 'node-2';
 
 /**
- * Tests a lab from its deploy to its end, with the command line. After each repair a client writes, the repaired node
- * must have the row, and packets must pass all tunnels.
+ * Registers tests of a lab's lifecycle on another engine, from deploy to destroy, through the command line. After each
+ * repair a client writes a row, the repaired node must have it, and packets must pass through all tunnels.
  * @param settings `KEY=VALUE`
  */
 export function labLife(
@@ -41,18 +41,18 @@ export function labLife(
   const { write, read } = rowCommands(kind);
   let isDeployed = false;
 
-  async function healthy(): Promise<LabView> {
+  async function waitUntilHealthy(): Promise<LabView> {
     const found = await other().engine.list(lab);
     let missing: string | null = null;
-    const ask = async () => {
+    const poll = async () => {
       const view = await inspected(lab);
       return (missing = missingByRecipe(recipe, found, view)) === null ? view : null;
     };
-    return until(ask, () => missing, 150_000);
+    return until(poll, () => missing, 150_000);
   }
 
-  async function works(row: string): Promise<void> {
-    const view = await healthy();
+  async function expectLabWorks(row: string): Promise<void> {
+    const view = await waitUntilHealthy();
     await inNode(lab, 'node-1', write(row));
     await inNode(lab, victim, `${read} | grep ${row}`);
     const idOf = (node: string) => view.nodes.find(({ name }) => name === node)?.id ?? '';
@@ -67,7 +67,7 @@ export function labLife(
     if (kind !== 'openattic') await expectLogsOf(lab, victim);
     await run(faults[fault].repair, lab, victim);
     expect(nodes.find(({ name }) => name === victim)).toMatchObject(faults[fault].shown);
-    await works(`after${fault}`);
+    await expectLabWorks(`after${fault}`);
   }
 
   async function splitAndHeal(): Promise<void> {
@@ -79,14 +79,14 @@ export function labLife(
     await run('heal', lab);
     expect(networks[0]?.links).toContainEqual({ from: 'node-1', to: victim, delayMs: 0, loss: 100 });
     expect(call.exitCode).toBe(124);
-    await works('healed');
+    await expectLabWorks('healed');
   }
 
   async function saveAndRestore(): Promise<void> {
     await run('snapshot', 'take', lab, 'saved');
-    await works('unsaved');
+    await expectLabWorks('unsaved');
     await run('snapshot', 'restore', lab, 'saved', '--yes');
-    await works('restored');
+    await expectLabWorks('restored');
     const rows = await inNode(lab, victim, read);
     expect(rows).toContain('deployed');
     expect(rows).not.toContain('unsaved');
@@ -100,7 +100,7 @@ export function labLife(
     it('is deployed and written to', async () => {
       await run('deploy', kind, '--name', lab, ...settings.flatMap((setting) => ['--set', setting]));
       isDeployed = true;
-      await works('deployed');
+      await expectLabWorks('deployed');
     });
 
     for (const trial of trials) {

@@ -12,25 +12,30 @@ import { copyImages, emptyEngine } from './contents.ts';
 import { debianTree, Unavailable } from './debian-tree.ts';
 import { holdEngine } from './hold-engine.ts';
 
-/** An engine beside the machine's own, without labs. */
+/** A container engine that tests run in addition to the machine's own. It starts without labs. */
 export interface OtherEngine {
-  /** E.g. `28.5.2+dfsg4`. */
+  /** The engine's version, e.g. `28.5.2+dfsg4`. */
   readonly version: string;
   /** With these variables, `quorate` uses this engine and no other. */
   readonly environment: Readonly<Record<string, string>>;
   readonly engine: Engine;
-  /** Process whose children are in the namespaces of the engine. */
+  /** The ID of the process whose children are in the engine's namespaces. */
   readonly pid: number;
-  /** Makes sure that it has these images, e.g. `ovn`. It cannot build them, since its network leads nowhere. */
+  /**
+   * Copies these images into the engine if it lacks them, e.g. `ovn`. It cannot build them, because it has no outside
+   * network.
+   */
   provideImages(names: readonly string[]): Promise<void>;
-  /** Ends the engine and its containers. This also happens when this process ends in any way. */
+  /** Stops the engine and its containers. This also happens when this process exits, for any reason. */
   stop(): Promise<void>;
 }
 
-/** As it is before a test changes its environment. */
+/** This machine's host description, captured before any test changes the environment. */
 const machine = { ...thisHost(), env: { ...process.env } };
 
-/** Why this machine cannot provide an engine; null if it can. Downloads the engine if it is not in the cache. */
+/**
+ * Returns why this machine cannot provide an engine, or null if it can. Downloads the engine if it is not in the cache.
+ */
 export async function whyUnavailable(name: OtherEngineName): Promise<string | null> {
   try {
     await prepare(name);
@@ -41,7 +46,10 @@ export async function whyUnavailable(name: OtherEngineName): Promise<string | nu
   }
 }
 
-/** @throws Unavailable if this machine cannot provide it; another error if it should start, but does not */
+/**
+ * Starts an engine, and removes what earlier test runs left in it.
+ * @throws EngineUnavailableError if this machine cannot provide it; another error if it should start, but does not
+ */
 export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngine> {
   const { kind, oldest } = catalog[name];
   const { slot, socketPath, release } = await holdEngine(name, await prepare(name));
@@ -66,7 +74,7 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
     const environment = {
       QUORATE_ENGINE: kind,
       [kind === 'docker' ? 'DOCKER_HOST' : 'CONTAINER_HOST']: `unix://${socketPath}`,
-      // What Quorate remembers of an engine named `docker` must not mix with that of the machine's own.
+      // Quorate's stored state for an engine named `docker` must not mix with its state for the machine's own Docker.
       XDG_STATE_HOME: join(slot, 'run', 'state'),
     };
     const pid = Number(await readFile(join(slot, 'pid'), 'utf8'));
@@ -84,6 +92,7 @@ export async function startOtherEngine(name: OtherEngineName): Promise<OtherEngi
   }
 }
 
+/** Checks that this machine can run an engine, and returns the folder with the engine's unpacked packages. */
 async function prepare(name: OtherEngineName): Promise<string> {
   if (machine.platform !== 'linux') throw new Unavailable('it needs Linux');
   if (machine.uid !== 0) throw new Unavailable('only root can give it namespaces and cgroups of its own');
