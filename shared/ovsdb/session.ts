@@ -5,7 +5,7 @@ import { JsonStream } from './json-stream.ts';
 export interface TextStream {
   write(text: string): void;
   onText(listener: (text: string) => void): void;
-  /** Called once, also if this side closed the stream. */
+  /** Called once, even if this side closed the stream. */
   onClose(listener: (reason: string) => void): void;
   close(): void;
 }

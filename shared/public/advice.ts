@@ -64,13 +64,13 @@ export type Remedy =
       readonly remove?: string;
     };
 
-/** An error in the software's own words: what a client got, or what a server logged. */
+/** An error message quoted from the software: what a client got, or what a server logged. */
 export interface Quote {
   /** The node of the client, or of the log. */
   readonly node: string;
-  /** Unchanged, without the time of a log line. */
+  /** The message, unchanged but without the timestamp of a log line. */
   readonly text: string;
-  /** Where it stands in the lab's logs. Missing if a client got it. */
+  /** Its position in the lab's logs. Missing if a client got it. */
   readonly log?: {
     /** The name that the recipe gives the log, e.g. `ovn-northd`. */
     readonly file: string;
@@ -89,11 +89,11 @@ export interface Warning extends Advice {
   readonly node?: string;
   /** Id of the database that it is about. */
   readonly database?: string;
-  /** It is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
+  /** Set if it is about a part of the setup that is missing, so it is left out while the cluster is being formed. */
   readonly unfinished?: true;
   /**
-   * A bad link could be the cause: one from `node` to these nodes, or if there are none, to a leader. It is left out
-   * while that link is cut.
+   * Set if a link fault could be the cause: one from `node` to these nodes or, if the list is empty, to a leader. The
+   * warning is left out while that link is cut.
    */
   readonly peers?: readonly string[];
 }

@@ -11,41 +11,51 @@ export interface DatabaseInfo {
   readonly title: string;
   /** Short name on cards, e.g. `OVN NB`. */
   readonly short: string;
-  /** Without them, a fault of a single port does not count. */
+  /** The ports of its servers. If they are missing, a link fault on a single port is not taken into account. */
   readonly ports?: Ports;
 }
 
-/** How the copies of a database agree, and what its users call things. */
+/**
+ * How a database replicates and chooses its leader, and the product's terms for that. Quorate's verdict depends only on
+ * these traits, not on the product.
+ */
 export interface Traits {
   /**
-   * `majority`: voters elect a leader. `promotion`: one copy takes the writes, and an operator or a cluster manager
-   * promotes another.
+   * `majority`: voters elect a leader. `promotion`: one replica accepts writes, and an administrator or a cluster
+   * manager promotes another.
    */
   readonly decides: 'majority' | 'promotion';
   /** Shown beside the title, e.g. `dqlite`, `streaming`. */
   readonly label: string;
   readonly words: RoleWords;
   /**
-   * Every server reports the list of voters (`servers`), so the quorum is unknown without one, and a listed server that
-   * no node runs any more is reported. Otherwise the replicas that vote are counted while there is no list.
+   * Set if every server reports the list of voters (`servers`). The quorum is then unknown without that list, and a
+   * listed server that no node runs any more is reported. Otherwise the replicas that vote are counted while there is
+   * no list.
    */
   readonly listsVoters?: true;
-  /** Every voter of the majority takes writes, and none leads. A `candidate` is outside the group. */
+  /** Set if every voter of the majority accepts writes, and none leads. A `candidate` is then outside the group. */
   readonly leaderless?: true;
-  /** The voters are configured before the first election. Otherwise a second voter proves that there was a leader. */
+  /**
+   * Set if the voters are configured before the first election. Otherwise a second voter proves that there was a
+   * leader.
+   */
   readonly startsWithAllVoters?: true;
   /**
-   * Every server takes the writes of clients and passes them to the leader. So clients can write as long as they can
-   * use any one.
+   * Set if every server accepts the writes of clients and forwards them to the leader. Clients can then write as long
+   * as they can use any server.
    */
   readonly forwardsWrites?: true;
-  /** The product decides which members vote, so a new member may get no vote. */
+  /** Set if the product decides which members vote, so a new member may get no vote. */
   readonly assignsVotes?: true;
-  /** A group only forms if each member reaches every other one. Otherwise it is enough that all reach the leader. */
+  /**
+   * Set if a group only forms when each member reaches every other one. Otherwise it is enough that all reach the
+   * leader.
+   */
   readonly needsAllLinks?: true;
   /**
-   * Milliseconds, of which a random part is added to the election timer. A candidate starts again if the votes take
-   * longer.
+   * The range in milliseconds of the random time that is added to the election timer. A candidate starts again if the
+   * votes take longer.
    */
   readonly electionSpread?: number;
   /** For the membership of a cluster: the program that acts on its quorum, e.g. `Pacemaker`. */
@@ -54,17 +64,17 @@ export interface Traits {
   readonly lagSource?: string;
 }
 
-/** The words of a product, as they stand in the middle of a sentence. */
+/** A product's names for roles, as they appear in the middle of a sentence. */
 export interface RoleWords {
-  /** The copy that takes the writes: `leader`, `primary`, `active`. */
+  /** The replica that accepts writes: `leader`, `primary`, `active`. */
   readonly leader: string;
   /** The plural of `leader`. Missing if that is an adjective. */
   readonly leaders?: string;
-  /** Any other copy: `follower`, `standby`, `backup`. Its plural ends with an s. */
+  /** Any other replica: `follower`, `standby`, `backup`. Its plural ends with an s. */
   readonly follower: string;
-  /** What counts the leaders: `term`, `timeline`. */
+  /** The counter that increases with each new leader: `term`, `timeline`. */
   readonly term: string;
-  /** The same with its preposition: `in term`, `on timeline`. */
+  /** The name of that counter with its preposition: `in term`, `on timeline`. */
   readonly inTerm: string;
   /** The heading for `serverId`, e.g. `Server ID`. */
   readonly id: string;
@@ -72,9 +82,9 @@ export interface RoleWords {
 
 /** Where the servers of a database listen, on the first network of the lab. */
 export interface Ports {
-  /** For elections and replication. The port in the `address` of a voter replaces it. */
+  /** The port for elections and replication. The port in the `address` of a voter overrides it. */
   readonly peers: number;
-  /** For clients. Missing if it has none. */
+  /** The port for clients. Missing if it has none. */
   readonly clients?: number;
   /** The role of the network that clients use instead, in labs that have it. */
   readonly clientNetwork?: string;
@@ -87,21 +97,25 @@ export interface Database extends DatabaseInfo {
   /** Number of votes needed, if the software needs other than a majority (`two_node` of Corosync). */
   readonly needed?: number;
   /**
-   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as
-   * before. `freezes`: it keeps what runs, but promotes no other copy. Missing if it stops the databases.
+   * What the cluster manager does without a quorum, if clients can still write then. `continues`: everything as before.
+   * `freezes`: it keeps what runs, but promotes no other replica. Missing if it stops the databases.
    */
   readonly withoutQuorum?: 'continues' | 'freezes';
-  /** The program that promotes copies in a database without votes, e.g. `Pacemaker`. Missing if an operator does. */
+  /**
+   * The failover manager that promotes replicas in a database without votes, e.g. `Pacemaker`. Missing if promotion is
+   * manual.
+   */
   readonly promotedBy?: string;
   /**
-   * Ids of the databases whose quorum that program needs in order to promote. Missing if it needs all that have votes.
+   * Ids of the databases whose quorum the failover manager needs in order to promote. Missing if it needs all that have
+   * votes.
    */
   readonly promotionNeeds?: readonly string[];
-  /** That program only promotes a backup that is in sync. Otherwise it may choose any that runs. */
+  /** Set if the failover manager only promotes a backup that is in sync. Otherwise it may choose any that runs. */
   readonly promotesInSync?: true;
   /**
-   * What that program says it would do without some nodes. A failure also holds for every larger set. Missing if it was
-   * not asked.
+   * What the failover manager predicts it would do after the loss of certain nodes. A predicted failure also holds for
+   * every larger set. Missing if it was not queried.
    */
   readonly predictions?: readonly Prediction[];
   /** The programs that its changes need in order to take effect. Missing if there are none. */
@@ -131,7 +145,7 @@ export interface Database extends DatabaseInfo {
   readonly replicas: readonly Replica[];
 }
 
-/** Why clients cannot write to a database though one copy is active. */
+/** Why clients cannot write to a database although one replica is active. */
 export interface Outage {
   /** The reason, without a full stop, e.g. `VirtualIP is on no node`. */
   readonly why: string;
@@ -141,7 +155,7 @@ export interface Outage {
   readonly initial?: true;
 }
 
-/** A write that was tried on the way that clients take. */
+/** The result of a trial write over the route that clients use. */
 export interface ClientCheck {
   /** The node of the client. */
   readonly from: string;
@@ -152,13 +166,13 @@ export interface ClientCheck {
 }
 
 /**
- * A program without a copy of the database that its changes need in order to take effect. One working instance is
+ * A program that has no replica of the database, but without which its changes take no effect. One working instance is
  * enough.
  */
 export interface NeededPart {
   /** E.g. `northd`. */
   readonly name: string;
-  /** The nodes on which it works, or would take over without anybody's help. */
+  /** The nodes on which it works, or would take over automatically. */
   readonly nodes: readonly string[];
   /** Why it does not work on the other nodes, without a full stop, e.g. `northd is paused on node-2 and node-3`. */
   readonly why?: string;
@@ -168,16 +182,16 @@ export interface NeededPart {
   readonly initial?: true;
 }
 
-/** What the cluster's own manager says it would do without some nodes. */
+/** What the cluster's own failover manager predicts it would do after the loss of some nodes. */
 export interface Prediction {
-  /** Usually one node. */
+  /** The lost nodes; usually one. */
   readonly without: readonly string[];
   /**
    * Why clients could not write then, without a full stop, e.g.
    * `Pacemaker would promote no copy: fencing is not configured`. Missing if they could.
    */
   readonly fails?: string;
-  /** The node whose copy would take the writes. Missing if the manager does not say. */
+  /** The node whose replica would accept writes. Missing if the manager does not say. */
   readonly active?: string;
 }
 

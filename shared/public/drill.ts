@@ -5,7 +5,7 @@ export interface Drill {
   readonly lab: string;
   /** Kind of the recipe, so that drills of different recipes can be compared. */
   readonly recipe: string;
-  /** How clients reach the servers, if the recipe has several ways, e.g. `vip` or `haproxy`. */
+  /** How clients reach the servers, if the recipe has several routes, e.g. `vip` or `haproxy`. */
   readonly way?: string;
   /** How the node was broken. `process`: only its database server was killed. */
   readonly fault: 'kill' | 'pause' | 'cut' | 'process';
@@ -27,7 +27,7 @@ export interface Drill {
   readonly stoppedAt?: Millis;
   /** In chronological order. */
   readonly laps: readonly Lap[];
-  /** Those of the canary. Only `lost` is about all clients. */
+  /** The canary's writes. Only `lost` covers all clients. */
   readonly writes: {
     readonly attempted: number;
     readonly acknowledged: number;
@@ -82,11 +82,11 @@ export interface Lap {
   readonly ms: number;
 }
 
-/** One write of the canary, or one ping. */
+/** One write of the canary (the drill's test client), or one ping. */
 export interface Tick {
   /** When it was sent, in milliseconds after the fault. */
   readonly ms: number;
-  /** Milliseconds until the response or the time limit. Null while there is no response. */
+  /** Milliseconds until the response or the timeout. Null while there is no response. */
   readonly took: number | null;
   /** Whether the server acknowledged it. Null while there is no response. */
   readonly ok: boolean | null;
@@ -102,12 +102,12 @@ export interface LostWrite {
   readonly node?: string;
 }
 
-/** The numbers of the writes of the client on one node. */
+/** The counts of the writes of the client on one node. */
 export interface DrillClient {
   readonly node: string;
   readonly acknowledged: number;
   readonly refused: number;
-  /** Without an answer in time. */
+  /** Writes that got no response in time. */
   readonly unknown: number;
   /** Null until the writes were checked. */
   readonly lost: number | null;
@@ -120,8 +120,8 @@ export interface ReadState {
 }
 
 /**
- * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: writes did not work
- * again or the roles were not stable within the time limit.
+ * `recovered`: writes failed and work again. `uninterrupted`: no write failed. `limit`: writes did not work again, or
+ * the roles were not stable, before the timeout.
  */
 export type Outcome = 'recovered' | 'uninterrupted' | 'limit';
 

@@ -9,7 +9,7 @@ export interface Failure {
   readonly fix?: string;
   /** The invalid input, e.g. `nodes`, or `line 4: nodes` for a lab file. */
   readonly field?: string;
-  /** Where the mistake is, if the input is a text with several lines, e.g. a preseed or a lab file. */
+  /** Where the error is, if the input is a text with several lines, e.g. a preseed or a lab file. */
   readonly at?: TextPosition;
   /** The output of the program or the error of the engine, with masked secrets. */
   readonly detail?: string;

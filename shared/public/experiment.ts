@@ -1,7 +1,7 @@
 import type { Millis } from './common.ts';
 import type { Problem } from './files.ts';
 
-/** An experiment that is part of Quorate. */
+/** The description of an experiment that ships with Quorate. */
 export interface ExperimentCard {
   readonly name: string;
   readonly title: string;
@@ -10,7 +10,7 @@ export interface ExperimentCard {
 
 /** What an experiment would do in a lab. */
 export interface ExperimentPreview extends ExperimentCard {
-  /** The schedule in words, e.g. `Isolate the leader`, `Wait 10 s`. */
+  /** The schedule as text, e.g. `Isolate the leader`, `Wait 10 s`. */
   readonly steps: readonly string[];
   /** The sum of its waits, in ms. */
   readonly waits: number;
@@ -84,7 +84,7 @@ export interface ExperimentReport extends ExperimentSubject {
     readonly from: number;
     readonly to: number;
   }[];
-  /** The times of more than a second in which no client had a write acknowledged that was not lost later. */
+  /** The periods of more than a second in which no client had a write acknowledged that survived. */
   readonly gaps: readonly { readonly from: number; readonly to: number }[];
   readonly clients: readonly ClientSummary[];
   /** The nodes whose servers were read at the end. */
@@ -102,7 +102,7 @@ export interface ExperimentReport extends ExperimentSubject {
   }[];
   /** The stale reads, thinned out like `points`. */
   readonly stale: readonly { readonly node: string; readonly ms: number; readonly age: number }[];
-  /** What could not be put back or removed, a sentence for each. */
+  /** What could not be restored or removed, a sentence for each. */
   readonly left: readonly string[];
   /** Missing if the report could not be stored. */
   readonly history?: readonly ClientHistory[];
@@ -131,14 +131,14 @@ export interface ClientSummary extends WriteCounts {
   readonly node: string;
   /** The address that it uses, e.g. `tcp:172.28.31.11:6641`. */
   readonly server: string;
-  /** Of its acknowledged writes, in ms. Null if there were none. */
+  /** The latency of its acknowledged writes, in ms. Null if there were none. */
   readonly latency: { readonly median: number; readonly p99: number; readonly max: number } | null;
   /** The message of its last write that was not acknowledged. */
   readonly why: string | null;
   /** Number of reads that were answered. */
   readonly reads: number;
   readonly failedReads: number;
-  /** Reads that lacked a lasting write which was acknowledged before they began. Null like `lost`. */
+  /** Reads that missed a write which was acknowledged before they began, and was not lost later. Null if `lost` is. */
   readonly staleReads: number | null;
   /**
    * The age of the stalest read: how long before it the oldest write that it lacked was acknowledged. Null if none was

@@ -7,7 +7,7 @@ export interface Graph {
     readonly subnets: readonly string[];
     /** Why a router passes no packets, e.g. `disabled`, `node-2 down`. */
     readonly faults: readonly string[];
-    /** Without those that are drawn as a connection. */
+    /** Its ports, apart from those that are drawn as a connection. */
     readonly ports: readonly GraphPort[];
   }[];
   readonly connections: readonly {
@@ -32,9 +32,9 @@ export interface GraphPort extends Pick<SwitchPort, 'name' | 'type' | 'state'> {
 }
 
 /**
- * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the places that the Southbound reports. An
- * `id` is the UUID of the Northbound row: the names of switches and routers can be empty, and need not be unique. All
- * lists are sorted by name, unless they say otherwise.
+ * Everything that a user has built in OVN's Northbound (ovn-nb(5)), with the chassis bindings that the Southbound
+ * reports. An `id` is the UUID of the Northbound row: the names of switches and routers can be empty, and need not be
+ * unique. All lists are sorted by name, unless they say otherwise.
  */
 export interface LogicalNetwork {
   readonly switches: readonly LogicalSwitch[];
@@ -101,7 +101,7 @@ export interface SwitchPort {
   readonly type: string;
   /** As written, e.g. `02:00:00:00:00:01 10.0.0.1`, `dynamic`, `router`, `unknown`. */
   readonly addresses: readonly string[];
-  /** The first one of `addresses`, or the dynamic one. */
+  /** The first MAC address in `addresses`, or the dynamic one. */
   readonly mac: string | null;
   /** All IP addresses, including the dynamic ones, without prefix length. */
   readonly ips: readonly string[];
@@ -160,7 +160,7 @@ export interface GatewayChassis extends ChassisPlace {
 
 /** A connected or static route. */
 export interface Route {
-  /** Of the static route, or of the router port for a connected one. */
+  /** The id of the static route, or of the router port for a connected one. */
   readonly id: string;
   readonly kind: 'connected' | 'static';
   readonly prefix: string;
@@ -215,9 +215,9 @@ export interface Acl {
 export interface PortGroup {
   readonly id: string;
   readonly name: string;
-  /** Names. */
+  /** The names of its ports. */
   readonly ports: readonly string[];
-  /** Ids. */
+  /** The ids of its ACLs. */
   readonly acls: readonly string[];
 }
 

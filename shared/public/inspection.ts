@@ -24,7 +24,7 @@ export interface Lab {
   readonly networks: readonly Network[];
   readonly tunnels: readonly Tunnel[];
   readonly members: readonly Member[];
-  /** Each replicated database, with its copies. */
+  /** Each replicated database, with its replicas. */
   readonly databases: readonly Database[];
   /** OVN's logical network. Its lists are empty for other products. */
   readonly logical: Logical;
@@ -39,8 +39,8 @@ export interface Lab {
   readonly connections?: readonly LabConnection[];
   readonly warnings: readonly Warning[];
   /**
-   * Some checks had not ended at the time limit of `inspect`, so a warning may be missing. The headline is not green
-   * then.
+   * Set if some checks had not finished when `inspect` timed out, so a warning may be missing. The headline is not
+   * green then.
    */
   readonly unsettled?: true;
   /** A challenge hides all that the product reports. Only what the engine knows is left. */

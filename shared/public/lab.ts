@@ -35,10 +35,10 @@ export interface Node {
   readonly state: NodeState;
   /** When this state began. Null if the engine does not report it. */
   readonly since: Millis | null;
-  /** Exit code of the last run. Null if the node has never ended. */
+  /** Exit code of the last run. Null if the node has never exited. */
   readonly exitCode: number | null;
   /**
-   * How the node ended, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it end, so
+   * Why the node exited, e.g. `killed`, `stopped`, `out of memory`. Null unless this process saw it exit, so
    * `quorate inspect` usually has only `exitCode`.
    */
   readonly ended: string | null;
@@ -102,7 +102,7 @@ export interface Network {
   readonly title: string;
   /** CIDR, e.g. `172.28.31.0/24`. */
   readonly subnet: string;
-  /** The faults of links that act now. Missing if there are none. */
+  /** The link faults that are in effect. Missing if there are none. */
   readonly links?: readonly LinkState[];
 }
 
@@ -157,7 +157,7 @@ export interface Fact {
   readonly label: string;
   /** E.g. `rack-1`. */
   readonly value: string;
-  /** It says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
+  /** Set if it says why an object is where it is, or what went wrong. `quorate inspect` prints such facts. */
   readonly explains?: true;
 }
 

@@ -1,8 +1,8 @@
 import type { Millis } from './common.ts';
 
 /**
- * A fault of what one node sends to another in a network. One direction can have several: for all packets and for
- * single ports, lasting and with an end. A packet suffers all that apply to it.
+ * A fault on the packets that one node sends to another in a network. One direction can have several: for all packets
+ * and for single ports, permanent and timed. All that match a packet apply to it.
  */
 export interface LinkState {
   /** Short name of the sender. */
@@ -13,9 +13,9 @@ export interface LinkState {
   readonly delayMs: number;
   /** Percentage of the frames that are lost. 100 cuts the link. */
   readonly loss: number;
-  /** The delay varies by up to this much in both directions. Frames keep their order. Missing if it does not vary. */
+  /** The delay varies by up to this much, up or down. Frames keep their order. Missing if it does not vary. */
   readonly jitterMs?: number;
-  /** The most kilobits per second. Missing if there is no limit. */
+  /** The rate limit in kilobits per second. Missing if there is none. */
   readonly rateKbit?: number;
   /** The fault only applies to TCP and UDP from or to this port. Missing if it applies to all packets. */
   readonly port?: number;
@@ -29,7 +29,7 @@ export interface LabLink extends LinkState {
   readonly network: string;
 }
 
-/** One direction of a link as it was asked for. Without a delay, loss or rate, it was repaired. */
+/** One direction of a link as it was requested. A request without a delay, loss or rate repairs it. */
 export type AskedLink = Omit<LinkState, 'until'>;
 
 /** The result of a partition, or of its end. */

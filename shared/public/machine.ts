@@ -33,15 +33,15 @@ export interface EngineNote {
   readonly fix: string;
 }
 
-/** Somewhere labs can run. */
+/** An engine target: a container engine on which labs can run. */
 export interface EnginePlace {
   /** What `--on` takes, e.g. `docker`, `podman` or the name of a Docker context. */
   readonly name: string;
-  /** For people, e.g. `Docker`. */
+  /** The name to display, e.g. `Docker`. */
   readonly title: string;
   /** Whether labs run there if nothing else is chosen. */
   readonly isDefault: boolean;
-  /** Only if it was asked for. */
+  /** Only set if it was requested. */
   readonly health?: EngineHealth;
 }
 
@@ -58,7 +58,7 @@ export interface RemovedImage {
   readonly why: string;
 }
 
-/** What the kernel of an engine can do for faults of links and captures. */
+/** Which features for link faults and captures the kernel of an engine supports. */
 export interface Kernel {
   /** What `--on` takes. */
   readonly place: string;
@@ -67,12 +67,13 @@ export interface Kernel {
 }
 
 /**
- * The result of a real try. `drop` is needed for cuts and loss, `delay` also for rates and all faults of an underlay.
+ * The result of testing a kernel feature. `drop` is needed for cuts and loss, `delay` also for rates and all faults of
+ * an underlay.
  */
 export interface KernelCheck {
   readonly ability: 'drop' | 'delay' | 'capture';
   readonly works: boolean;
-  /** What the program said if it does not work. */
+  /** The program's error message if it does not work. */
   readonly why?: string;
 }
 

@@ -18,7 +18,7 @@ import type { Trace } from './trace.ts';
 
 /**
  * Everything that commands print with `--json`. Later versions can add keys, but keep those that are released, with
- * their types and words. The comments in this folder are the text of `docs/reference/inspect.md` and
+ * their types and values. The comments in this folder are the text of `docs/reference/inspect.md` and
  * `docs/reference/json.md`.
  */
 export interface Outputs {
@@ -87,7 +87,7 @@ export interface Outputs {
   readonly prove: Proof;
   /** `quorate experiment` without an experiment. */
   readonly experiments: readonly ExperimentCard[];
-  /** `quorate experiment` with `--dry-run`, or if its file has mistakes. */
+  /** `quorate experiment` with `--dry-run`, or if its file has errors. */
   readonly 'experiment-preview': ExperimentPreview;
   /** `quorate experiment`, and `quorate report` with one id. */
   readonly experiment: ExperimentReport;
@@ -120,7 +120,7 @@ export interface Outputs {
   readonly 'walkthrough-start': { readonly lab: string; readonly step: string | null };
   /** `quorate walkthrough run`. */
   readonly 'walkthrough-run': { readonly file: string; readonly steps: readonly StepReport[] };
-  /** `quorate walkthrough run` if the file has mistakes. */
+  /** `quorate walkthrough run` if the file has errors. */
   readonly 'walkthrough-mistakes': Pick<CheckedFile, 'file' | 'problems' | 'warnings'>;
   /** `quorate validate` and `quorate walkthrough validate`. */
   readonly validate: CheckedFile;
@@ -146,8 +146,8 @@ export interface Outputs {
 export interface Forward {
   /** A node, or the role that it follows. */
   readonly node: string;
-  /** In the node. */
+  /** The port in the node. */
   readonly port: number;
-  /** On this computer, e.g. `127.0.0.1:6641`. */
+  /** The address on this computer, e.g. `127.0.0.1:6641`. */
   readonly address: string;
 }

@@ -8,7 +8,7 @@ export interface Proof {
   /** The nodes to kill, in this order. */
   readonly nodes: readonly string[];
   readonly skipped: readonly SkippedNode[];
-  /** The node that is being tried or brought back. */
+  /** The node that is being tested or brought back. */
   readonly current: string | null;
   readonly trials: readonly TrialResult[];
   /** The worst judgement of the trials. Null until all have ended, and if there were none. */
@@ -17,11 +17,11 @@ export interface Proof {
   readonly restarted: readonly string[];
   /** Why the snapshot was restored, a sentence for each time. That restarts all nodes. */
   readonly restores: readonly string[];
-  /** What is seen to differ from the beginning, a sentence each. Null until the lab is back. */
+  /** The observed differences from the lab's initial state, a sentence each. Null until the lab is restored. */
   readonly changes: readonly string[] | null;
 }
 
-/** One node that was killed, or was about to be. */
+/** The result for one node that was killed, or was about to be. */
 export interface TrialResult {
   readonly node: string;
   /** The headline just before the kill. It can differ from the one with which the proof began. */
@@ -31,15 +31,15 @@ export interface TrialResult {
    * it.
    */
   readonly predicted: boolean;
-  /** Why not, without a full stop. Null if `predicted`. */
+  /** Why the headline predicted no writes, without a full stop. Null if `predicted`. */
   readonly reason: string | null;
-  /** The reason depends on which copy takes over, so writes that go on do not refute it. */
+  /** Set if the reason depends on which replica takes over, so writes that continue do not refute it. */
   readonly maybe?: true;
   readonly happened: Happened;
   readonly judgement: Judgement;
   /**
-   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If they did not work
-   * again, how long that was watched.
+   * The longest time without an acknowledged write, in steps of 0.1. 0 if none failed or waited. If writes did not work
+   * again, how long the proof waited for them.
    */
   readonly secondsWithoutWrites: number;
   /** The node of the test client. */
@@ -56,7 +56,7 @@ export interface TrialResult {
  */
 export type Happened = 'writes' | 'no-writes' | 'lost-writes' | 'other-outage' | 'no-first-write';
 
-/** `too-much`: the headline promised more than the lab did. `too-careful`: less. */
+/** How accurate the headline was. `too-much`: it promised more than the lab did. `too-careful`: it promised less. */
 export type Judgement = 'right' | 'too-much' | 'too-careful';
 
 /** A node that is not killed. */

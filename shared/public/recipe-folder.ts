@@ -13,7 +13,7 @@ export interface RecipeVersion {
   readonly test?: RecipeTestResult;
 }
 
-/** What is kept of a run of `quorate recipe test`. */
+/** The stored result of a run of `quorate recipe test`. */
 export interface RecipeTestResult {
   /** Whether no case has failed. */
   readonly passed: boolean;
@@ -41,7 +41,7 @@ export interface RecipeReview extends RecipeVersion {
   readonly approved: boolean;
   /** The Dockerfile, `recipe.yaml` with all scripts, then the others. */
   readonly files: readonly ReviewedFile[];
-  /** Only `recipe.yaml` is known, from a lab. Its image exists or not, but cannot be built. */
+  /** Set if only `recipe.yaml` is known, from a lab. Its image may exist, but cannot be built. */
   readonly partial?: true;
   readonly privileges: readonly ReviewedPrivilege[];
   /** The version with this name that was approved last, to which `change`, `difference` and `isNew` refer. */
@@ -59,10 +59,7 @@ export interface ReviewedFile {
   /** Null if it is not text, or too long to show. */
   readonly text: string | null;
   readonly change?: 'new' | 'changed' | 'same';
-  /**
-   * Of a changed text: its changed lines with some around them. Each begins with `+`, `-` or a space; `@ line 12`
-   * begins a part.
-   */
+  /** The diff of a changed text file. Each line begins with `+`, `-` or a space; `@ line 12` begins a hunk. */
   readonly difference?: readonly string[];
 }
 
@@ -76,7 +73,7 @@ export interface ReviewedPrivilege {
   readonly reason: string;
   /** `network` is highlighted. `host` is only granted in virtual machines, or with `--allow`. */
   readonly level: 'usual' | 'network' | 'host';
-  /** For `host`: it was named already. */
+  /** For `host`: set if it has already been allowed. */
   readonly allowed?: true;
   readonly isNew?: true;
 }
@@ -92,7 +89,7 @@ export interface TestReport {
   readonly passed: boolean;
   readonly seconds: number;
   readonly cases: readonly CaseResult[];
-  /** The labs that were kept after a failure, as asked. */
+  /** The labs that were kept after a failure, on request. */
   readonly kept: readonly string[];
 }
 
@@ -107,11 +104,11 @@ export interface CaseResult {
   readonly checks: readonly Check[];
 }
 
-/** One claim, and what became of it. */
+/** One claim that a case has tested, and the result. */
 export interface Check {
   /** What was done, e.g. `kill node-1 (leader)`. */
   readonly what: string;
-  /** What the recipe or the verdict said, e.g. `writes go on`. */
+  /** What the recipe or the verdict claimed, e.g. `writes go on`. */
   readonly claimed: string;
   readonly happened: string;
   /**

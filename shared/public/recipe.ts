@@ -65,8 +65,8 @@ export interface Recipe {
 }
 
 /**
- * A way to use a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows these
- * commands.
+ * A template for using a lab from the user's computer: `quorate forward` to a port, then a client. Quorate only shows
+ * these commands.
  */
 export interface Connection {
   /** What it connects to, e.g. `OVN Northbound`. */
@@ -85,7 +85,7 @@ export interface Connection {
 /** A privilege of a node, and its reason. */
 export interface Privilege {
   readonly text: string;
-  /** Root in a node can use it to take over the machine that the node runs on. */
+  /** Set if root in a node can use it to take over the machine that the node runs on. */
   readonly overHost?: true;
   /** Key of a boolean setting. The privilege is only granted if it is on. */
   readonly with?: string;
@@ -105,14 +105,16 @@ export interface Action {
   readonly on: 'lab' | 'node';
   /** Which node to choose, e.g. `The standby to promote.` Missing if the title says it. */
   readonly whichNode?: string;
-  /** Set for the action that starts a stopped server, and for the one that makes an old primary a standby. */
+  /**
+   * What the action repairs. `server`: it starts a stopped server. `old primary`: it makes an old primary a standby.
+   */
   readonly repairs?: 'server' | 'old primary' | 'quorum';
-  /** Set for the action with which a person promotes its node. */
+  /** Set for the action that promotes its node manually. */
   readonly promotes?: Promotes;
-  /** Its purpose is to make a second primary. */
+  /** Set if its purpose is to create a second primary (split brain). */
   readonly splits?: true;
   readonly parameters: readonly Parameter[];
-  /** The data that will be lost, for the question before it runs. Missing if none will. */
+  /** The data that will be lost, for the confirmation before it runs. Missing if none will. */
   readonly loses?: string;
   /** The setting that a lab needs for this action. Other labs refuse it. */
   readonly where?: Where;
@@ -121,7 +123,7 @@ export interface Action {
 /** What a promotion does with the other servers, for its forecast. */
 export interface Promotes {
   /**
-   * The states in which it ends the role of an old primary on its side of a partition. Empty if Quorate does not know
+   * The states in which it demotes or kills an old primary on its side of a partition. Empty if Quorate does not know
    * what its steps do.
    */
   readonly ends: readonly ('responding' | 'hung' | 'paused')[];
@@ -166,13 +168,13 @@ export interface Parameter {
   readonly help: string;
   readonly type: 'integer' | 'choice' | 'boolean' | 'text';
   readonly default: Setting;
-  /** Of an integer. */
+  /** The minimum of an integer. */
   readonly min?: number;
-  /** Of an integer. For a text, the most characters. */
+  /** The maximum of an integer, or the maximum length of a text. */
   readonly max?: number;
-  /** Of an integer, e.g. `ms`. Can be empty. */
+  /** The unit of an integer, e.g. `ms`. Can be empty. */
   readonly unit?: string;
-  /** Of a choice. */
+  /** The values of a choice. */
   readonly choices?: readonly { readonly value: string; readonly title: string }[];
   /** The text can have several lines, e.g. a preseed. */
   readonly lines?: true;

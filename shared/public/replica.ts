@@ -2,9 +2,9 @@ import type { Advice } from './advice.ts';
 import type { Observed } from './common.ts';
 
 /**
- * The kind of a replica, as its glyph shows it. `active`: leads a database without votes. `none`: the node
- * responds but has no copy. `gone`: its node has ended. `stopped`: its node is running, but the server is not.
- * `frozen`: its node is paused. `unknown`: it did not respond in time.
+ * The state of a replica, as its icon shows it. `active`: leads a database without votes. `none`: the node responds but
+ * has no replica. `gone`: its node has stopped. `stopped`: its node is running, but the server is not. `frozen`: its
+ * node is paused. `unknown`: it did not respond in time.
  */
 export type ReplicaKind =
   | 'leader'
@@ -20,12 +20,14 @@ export type ReplicaKind =
   | 'stopped'
   | 'none';
 
-/** The copy of one database on one node, as reported by that node. Unknown values are null. */
+/** One node's copy of a database, as reported by that node. Unknown values are null. */
 export interface Replica extends Observed {
   /** Short name of its node. */
   readonly node: string;
   readonly kind: ReplicaKind;
-  /** The word of the software, e.g. `leader`, `follower`, `candidate`, `voter`, `stand-by`. Null while unknown. */
+  /**
+   * The role as the software names it, e.g. `leader`, `follower`, `candidate`, `voter`, `stand-by`. Null while unknown.
+   */
   readonly role: string | null;
   /**
    * The status as the software prints it, e.g. `cluster member`, `disconnected from the cluster (election
@@ -34,16 +36,16 @@ export interface Replica extends Observed {
   readonly status: string | null;
   /** Whether the server reports that it is connected to a majority (`_Server.Database.connected`). */
   readonly connected: boolean | null;
-  /** Whether it is the leader, or the copy that takes the writes. */
+  /** Whether it is the leader, or the replica that accepts writes. */
   readonly leads: boolean | null;
   /**
-   * Whether its files would make it take writes at its next start. Only set while its server is down, and if the files
-   * can be read.
+   * Whether its files would make it accept writes at its next start. Only set while its server is down, and if the
+   * files can be read.
    */
   readonly startsLeading?: boolean;
   /** Whether it has a vote in elections. */
   readonly votes: boolean | null;
-  /** The Raft term, or what else counts the leaders (`traits.words.term`). */
+  /** The Raft term, or the product's equivalent, such as a timeline (`traits.words.term`). */
   readonly term: number | null;
   /** Index of the last applied log entry. */
   readonly index: number | null;
@@ -61,15 +63,18 @@ export interface Replica extends Observed {
    */
   readonly cut?: true;
   /**
-   * The nodes with a copy that it cannot talk to, because a link is cut in at least one direction. Missing if there are
-   * none.
+   * The nodes with a replica that it cannot talk to, because a link is cut in at least one direction. Missing if there
+   * are none.
    */
   readonly cutFrom?: readonly string[];
   /** The voters to which its link is so slow or lossy that an election may not succeed. Missing if there are none. */
   readonly farFrom?: readonly string[];
-  /** The other running nodes whose clients can reach it. Missing if no cut link keeps any from it. */
+  /** The other running nodes whose clients can reach it. Missing if no cut link keeps any client away. */
   readonly reachedBy?: readonly string[];
-  /** It is one of several active copies, but acknowledges no write, because too few backups confirm its commits. */
+  /**
+   * Set if it is one of several active replicas, but acknowledges no write, because too few backups confirm its
+   * commits.
+   */
   readonly commitsWait?: true;
   /**
    * Why the server cannot vote, according to other sources than the server itself. Missing if there is no known
@@ -101,17 +106,17 @@ export interface Replica extends Observed {
   readonly facts?: readonly {
     /** E.g. `Revision`. */
     readonly label: string;
-    /** As text, also if the script has printed a number. */
+    /** As text, even if the script has printed a number. */
     readonly value: string;
   }[];
-  /** Where a backup copies from. Missing for active copies, and in databases with votes. */
+  /** Where a backup replicates from. Missing for active replicas, and in databases with votes. */
   readonly sync?: Sync;
 }
 
 /**
- * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its copy
- * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product.
- * `damaged`: its server cannot start.
+ * Why a server that responds cannot vote. `unreachable`: the leader gets no messages from it. `behind`: its replica
+ * does not keep up. `cannot-write`: e.g. its disk is full. `offline`, `blocked`: reported by the product. `damaged`:
+ * its server cannot start.
  */
 export interface Impairment extends Advice {
   /** The kind of the problem. */
@@ -126,7 +131,7 @@ export interface Impairment extends Advice {
 export interface Sync {
   /** The source as printed, e.g. `tcp:172.28.31.11:6641`. */
   readonly from: string;
-  /** Set if it has no source at all. `from` then says so in words. */
+  /** Set if it has no source at all. `from` then says so as text. */
   readonly unset?: true;
   /** The node with this address. Null if no node of the lab has it. */
   readonly node: string | null;
@@ -137,10 +142,11 @@ export interface Sync {
   /** Tables that are not copied, as printed, e.g. `OVN_Northbound:Address_Set`. They do not count as behind. */
   readonly exclude: readonly string[];
   /**
-   * Set if a source that is a backup itself passes on everything at once, so that this one is in sync if that one is.
+   * Set if its source may be a backup that passes on everything at once (cascading replication). This one is then in
+   * sync if that one is.
    */
   readonly cascades?: true;
-  /** It goes on receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
+  /** Set if it keeps receiving, but applies nothing, so its readers see old data. A promotion applies the rest. */
   readonly paused?: true;
   /** Set for PostgreSQL, which does not compare rows (`behind` is null). Null while unknown. */
   readonly lag?: Lag | null;
@@ -149,11 +155,11 @@ export interface Sync {
    * unknown.
    */
   readonly mode?: string;
-  /** Set if commits wait for this copy, or for any of a group that it belongs to. */
+  /** Set if commits wait for this replica, or for any of a group that it belongs to. */
   readonly synchronous?: true;
   /**
-   * Bytes that another standby has received and this one has not. Only set while no active copy responds, and standbys
-   * can be compared.
+   * Bytes that another standby has received and this one has not. Only set while no active replica responds, and
+   * standbys can be compared.
    */
   readonly lacks?: number;
 }
@@ -164,7 +170,10 @@ export interface Lag {
   readonly bytes: number;
   /** Age of the newest change that it has applied. Null if it has nothing to apply. */
   readonly seconds: number | null;
-  /** The way of a change to the standby, in this order. Missing if the source does not report it. */
+  /**
+   * The stages that a change passes through on its way to the standby, in order. Missing if the source does not report
+   * them.
+   */
   readonly stages?: readonly LagStage[];
 }
 

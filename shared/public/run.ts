@@ -12,7 +12,7 @@ export interface Run {
   readonly startedAt: Millis;
   readonly endedAt: Millis | null;
   readonly steps: readonly Step[];
-  /** Its next steps depend on results, so their number is not known. */
+  /** Set if its next steps depend on results, so their number is not known. */
   readonly addsSteps?: true;
   readonly error?: Failure;
   /** Number of objects that this run has created. Cancelling removes them. */
@@ -41,7 +41,7 @@ export type RunKind =
  */
 export type RunState = 'running' | 'failed' | 'undoing' | 'done' | 'kept' | 'undone' | 'cancelled';
 
-/** How far a step or a command is. */
+/** The state of a step or a command. */
 export type StepState = 'todo' | 'running' | 'done' | 'skipped' | 'failed' | 'cancelled' | 'undone';
 
 /** A step of a run. */

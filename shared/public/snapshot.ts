@@ -18,7 +18,7 @@ export interface Snapshot {
   readonly complete: boolean;
   /** Set while a restore to it is running, or after one was interrupted. */
   readonly restoring?: true;
-  /** A proof took it, and is running or was interrupted. `finish` restores and removes it. */
+  /** Set if a proof took it, and is running or was interrupted. `finish` restores and removes it. */
   readonly proof?: true;
 }
 

@@ -31,7 +31,8 @@ export interface LabEvent {
 export interface LogLine {
   readonly at: Millis;
   /**
-   * The line has no time of its own. `at` only sorts it: it is that of the line before, or of the file's last change.
+   * Set if the line has no timestamp. `at` is then only for sorting: it is the time of the line before, or of the
+   * file's last change.
    */
   readonly untimed?: true;
   readonly node: string;
@@ -55,8 +56,8 @@ export interface Packet {
   readonly to: string;
   /** What the recipe calls the port, or else e.g. `TCP 8080` or `ARP`. */
   readonly service: string;
-  /** Of the whole frame. */
+  /** The size of the whole frame. */
   readonly bytes: number;
-  /** What it contains. */
+  /** A summary of its contents. */
   readonly text: string;
 }

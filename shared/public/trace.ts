@@ -1,31 +1,31 @@
 import type { Millis } from './common.ts';
 
 /**
- * The way of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and
- * nodes on that way.
+ * The path of the first packet of a connection, as `ovn-trace` simulates it, combined with the state of the ports and
+ * nodes on that path.
  */
 export interface Trace {
   /** Name of the port. */
   readonly from: string;
-  /** As it was asked for. */
+  /** The destination as it was requested. */
   readonly to: string;
   /** The IP addresses of the packet as it is sent. */
   readonly source: string;
   readonly destination: string;
   readonly protocol: 'icmp' | 'tcp' | 'udp';
   readonly port: number | null;
-  /** True if only the rules were asked, as if all ports were bound and all nodes ran. */
+  /** True if only the rules were evaluated, as if all ports were bound and all nodes ran. */
   readonly onlyRules: boolean;
-  /** Whether the packet gets there, whatever becomes of its answer. False if that is not known. */
+  /** Whether the packet arrives, whatever becomes of its reply. False if that is not known. */
   readonly delivered: boolean;
-  /** Of the packet and, for a ping or TCP, of its answer. */
+  /** The result for the packet and, for a ping or TCP, its reply. */
   readonly verdict: 'works' | 'fails' | 'unknown';
   /** Without a full stop, e.g. `Delivered to db-1`, `Dropped at db`. */
   readonly headline: string;
   /** In the order of the packet. The first one is the port that sends it. */
   readonly hops: readonly Hop[];
   /**
-   * The way of the answer, from the port that sends it. Empty unless the packet is delivered to one other port, or to a
+   * The path of the reply, from the port that sends it. Empty unless the packet is delivered to one other port, or to a
    * router.
    */
   readonly answer: readonly Hop[];
@@ -38,10 +38,10 @@ export interface Trace {
   readonly sent: SentPacket | null;
 }
 
-/** A port, switch or router on the way of a packet. */
+/** A port, switch or router on the path of a packet. */
 export interface Hop {
   readonly kind: 'port' | 'switch' | 'router';
-  /** Of the port, switch or router. */
+  /** The id of the port, switch or router. */
   readonly id: string;
   readonly name: string;
   /** The node of a bound port, or the gateway chassis on which a router handles the packet. */
@@ -73,7 +73,7 @@ export interface UnparsedRule {
 
 /** What became of a real packet. */
 export interface SentPacket {
-  /** Null if it could not be sent, or there was no place to wait for it. */
+  /** Null if it could not be sent, or there was nowhere to wait for it. */
   readonly arrived: boolean | null;
   /**
    * Whether that is what the trace says, apart from the backend that a load balancer picks. Null if either does not

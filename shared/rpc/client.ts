@@ -13,7 +13,10 @@ export interface CancelSignal {
   removeEventListener(type: 'abort', listener: () => void): void;
 }
 
-/** The client side of the contract. */
+/**
+ * The client side of the RPC contract with the backend (`rpc.ts`): calls, subscriptions to topics, and terminal
+ * streams.
+ */
 export interface Client {
   call<N extends CallName>(name: N, input: CallInput<N>, signal?: CancelSignal): Promise<CallOutput<N>>;
   /**

@@ -25,7 +25,7 @@ export function followLab(
     });
   };
   const waitForNext = () => {
-    // The list can still contain the old one.
+    // The list can still contain the destroyed lab, so wait until it has been absent once.
     let isGone = false;
     stopList = client.subscribe('labs', {}, (labs) => {
       if (!labs.some(({ name }) => name === lab)) isGone = true;

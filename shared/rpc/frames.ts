@@ -1,6 +1,9 @@
 import type { WireError } from '../errors.ts';
 
-/** Messages, the same for every transport. Text frames contain a {@link ClientFrame} or {@link ServerFrame} as JSON. */
+/**
+ * The RPC messages from a client, which are the same for every transport. Text frames contain a {@link ClientFrame} or
+ * {@link ServerFrame} as JSON.
+ */
 export type ClientFrame =
   | { readonly t: 'call'; readonly id: number; readonly name: string; readonly input: unknown }
   | { readonly t: 'cancel'; readonly id: number }
@@ -9,6 +12,7 @@ export type ClientFrame =
   | { readonly t: 'stream'; readonly id: number; readonly terminalId: string }
   | { readonly t: 'ack'; readonly id: number; readonly bytes: number };
 
+/** The RPC messages from the backend: the result of a call, or a value or the end of a topic or stream. */
 export type ServerFrame =
   | { readonly t: 'ok'; readonly id: number; readonly value: unknown }
   | { readonly t: 'error'; readonly id: number; readonly error: WireError }

@@ -2,11 +2,13 @@ import * as v from 'valibot';
 
 /** The input of a call or a topic that is about one lab. */
 export const labName = v.strictObject({ lab: v.string() });
-/** The same for a run. */
+/** The input of a call or a topic that is about one run. */
 export const runId = v.strictObject({ runId: v.string() });
-/** The same for a terminal. */
+/** The input of a call or a topic that is about one terminal. */
 export const terminalId = v.strictObject({ terminalId: v.string() });
-/** A walkthrough that is part of Quorate, e.g. `first-lab`, or the absolute path of a file. */
+/**
+ * The field that names a walkthrough: one that ships with Quorate, e.g. `first-lab`, or the absolute path of a file.
+ */
 export const walkthroughName = { name: v.pipe(v.string(), v.maxLength(4096)) };
 /** The fields of a call that changes a lab. `force` skips the guard's refusal of a change that would lose writes. */
 export const forcedLab = { lab: v.string(), force: v.optional(v.boolean()) };

@@ -3,19 +3,19 @@ import type { CancelSignal, Client } from './client.ts';
 import type { CallInput } from './rpc.ts';
 
 /**
- * The nodes that the arguments of one command mean now, in their order. Names such as `node-2` take no call, and are
- * not checked.
- * @param say gets a sentence for each role, e.g. `"leader" is node-1.`
+ * Resolves the node arguments of one command (names, or roles such as `leader`) through the backend, in their order. If
+ * all are names such as `node-2`, no call is made, and they are not checked.
+ * @param report gets a sentence for each role, e.g. `"leader" is node-1.`
  * @throws LabError of `node.resolve`
  */
 export async function nodesMeant(
   client: Pick<Client, 'call'>,
   input: CallInput<'node.resolve'>,
-  say: (sentence: string) => void,
+  report: (sentence: string) => void,
   signal?: CancelSignal,
 ): Promise<readonly string[]> {
   if (input.words.every(isNumbered)) return input.words;
-  const found = await client.call('node.resolve', input, signal);
-  for (const { says } of found) if (says !== null) say(says);
-  return found.map(({ node }) => node);
+  const resolved = await client.call('node.resolve', input, signal);
+  for (const { says } of resolved) if (says !== null) report(says);
+  return resolved.map(({ node }) => node);
 }

@@ -19,7 +19,7 @@ interface Pending {
   end(error: WireError | null): void;
 }
 
-const nothing = () => undefined;
+const noop = () => undefined;
 
 /**
  * The client of the RPC contract, used by the browser, the desktop app, the command line and the tests. When
@@ -58,7 +58,7 @@ export class RpcClient implements Client {
           settle();
           resolve(value as CallOutput<N>);
         },
-        bytes: nothing,
+        bytes: noop,
         end: (error) => {
           settle();
           reject(fromWireError(error ?? { code: 'internal', message: 'The call ended without a response.' }));
@@ -73,15 +73,15 @@ export class RpcClient implements Client {
     name: N,
     input: TopicInput<N>,
     onValue: (value: TopicValue<N>) => void,
-    onEnd: (error: WireError | null) => void = nothing,
+    onEnd: (error: WireError | null) => void = noop,
   ): () => void {
     if (this.#closed) {
       onEnd(this.#closed);
-      return nothing;
+      return noop;
     }
     const id = this.#open({
       value: (value) => onValue(value as TopicValue<N>),
-      bytes: nothing,
+      bytes: noop,
       end: (error) => {
         this.#pending.delete(id);
         onEnd(error);
@@ -98,10 +98,10 @@ export class RpcClient implements Client {
   ): TerminalStream {
     if (this.#closed) {
       onEnd(this.#closed);
-      return { write: nothing, ack: nothing, detach: nothing };
+      return { write: noop, ack: noop, detach: noop };
     }
     const id = this.#open({
-      value: nothing,
+      value: noop,
       bytes: onData,
       end: (error) => {
         this.#pending.delete(id);

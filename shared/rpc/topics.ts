@@ -37,8 +37,8 @@ export const topicSchemas = {
   netImage: v.strictObject({}),
   labs: v.strictObject({}),
   /**
-   * The observers of a lab run while it is watched. `boundPortsOnly` is for screens: conditions need all logical ports.
-   * `usage: false` spares the engine its measurements.
+   * The view of a lab, whose observers run while it is watched. `boundPortsOnly` is for screens: conditions need all
+   * logical ports. `usage: false` spares the engine its measurements.
    */
   lab: v.strictObject({ lab: v.string(), boundPortsOnly: v.optional(v.boolean()), usage: v.optional(v.boolean()) }),
   /** The logical network of a lab with OVN, and again after each change. */
@@ -49,7 +49,7 @@ export const topicSchemas = {
   logs: v.strictObject({ lab: v.string(), node: v.optional(v.string()), long: v.optional(v.boolean()) }),
   /** The packet capture of a lab, without its packets. */
   capture: labName,
-  /** Keep writing of a lab, also after it has ended; null if it was never on. */
+  /** The state of Keep writing in a lab, even after it has ended; null if it was never on. */
   writing: labName,
   /** What a node is doing for `data.preview` or `data.save`; null at first. */
   dataProgress: transferId,
@@ -58,20 +58,20 @@ export const topicSchemas = {
   runs: v.strictObject({}),
   /** All changes of a lab with their commands, including those from the command line. */
   history: labName,
-  /** Files of the state folder that were damaged, and are kept aside. */
+  /** Files of the state folder that were damaged, and have been set aside. */
   damaged: v.strictObject({}),
   /** Null at first, and then the cause whenever a result could not be stored. */
   notStored: v.strictObject({}),
   /** The results of this user's labs, newest first, including those from the command line. */
   results: v.strictObject({}),
-  /** The figures of the experiments among them. */
+  /** The figures of the experiments among the results. */
   experiments: v.strictObject({}),
   terminal: terminalId,
   /** The shipped walkthroughs and the user's own that were started, with the progress. */
   walkthroughs: v.strictObject({}),
   /** The walkthrough of a lab; null if it has none. Its checks run only while somebody watches this topic. */
   walkthrough: labName,
-  /** The challenge of a lab, also one of another process; null if it has none. */
+  /** The challenge of a lab, even if another process started it; null if it has none. */
   challenge: labName,
   /** Since when a lab is recorded; null if it is not. */
   recording: labName,

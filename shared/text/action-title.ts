@@ -3,7 +3,8 @@ import type { ActionInfo } from '../model/recipe.ts';
 const placeholder = /\bNODE\b/g;
 
 /**
- * The title of an action in the menu of a node. `NODE` stands for the node: `Evacuate NODE` becomes `Evacuate node-2`.
+ * Returns the title of an action in the menu of a node. `NODE` stands for the node: `Evacuate NODE` becomes
+ * `Evacuate node-2`.
  */
 export const menuTitle = ({ title }: Pick<ActionInfo, 'title'>, node: string | null): string =>
   title.replaceAll(placeholder, node ?? 'a node');
@@ -12,7 +13,7 @@ export const menuTitle = ({ title }: Pick<ActionInfo, 'title'>, node: string | n
 export const bringBackTitle = (node: string, role: string): string =>
   `Bring ${node} back as ${/^[aeio]/i.test(role) ? 'an' : 'a'} ${role}`;
 
-/** As {@link menuTitle} where nothing else names the node, e.g. `List the instances on node-2`. */
+/** Like {@link menuTitle}, but appends the node if the title does not name it, e.g. `List the instances on node-2`. */
 export function actionTitle(action: Pick<ActionInfo, 'title'>, node: string | null, separator = ' on '): string {
   const title = menuTitle(action, node);
   return node === null || title !== action.title ? title : `${title}${separator}${node}`;

@@ -2,40 +2,40 @@ import { captureLimits, type CaptureEnd, type CaptureRequest, type CaptureView }
 import { diskSize } from './disk-size.ts';
 import { listed, plural } from './sentences.ts';
 
-/** E.g. `286 B`, `4.1 kB`, `100 MB`. */
+/** Formats a size in decimal units, e.g. `286 B`, `4.1 kB`, `100 MB`. */
 export function byteSize(bytes: number): string {
   if (bytes < 1000) return `${bytes} B`;
   return bytes < 999_500 ? `${(bytes / 1000).toFixed(bytes < 9950 ? 1 : 0)} kB` : diskSize(bytes);
 }
 
-/** E.g. `1,204 packets`. */
+/** Formats a number of packets, e.g. `1,204 packets`. */
 export const packetCount = (count: number): string =>
   `${count.toLocaleString('en-US')} ${plural(count, 'packet', 'packets')}`;
 
-/** Where a capture listens, e.g. `between node-1 and node-2, network mgmt`. */
+/** Describes where a capture listens, e.g. `between node-1 and node-2, network mgmt`. */
 export function capturePlace({ nodes, link, network }: CaptureRequest): string {
   const where = `${link === true ? 'between' : 'on'} ${nodes.length === 0 ? 'all nodes' : listed(nodes)}`;
   return network === undefined ? where : `${where}, network ${network}`;
 }
 
-/** A sentence about packets that are missing. Null if none are. */
+/** Returns a sentence about the packets that a capture has dropped. Null if there are none. */
 export function droppedWords({ dropped }: CaptureEnd): string | null {
   if (dropped === 0) return null;
   if (dropped === null) return 'It is not known whether packets are missing.';
   return `${packetCount(dropped)} ${plural(dropped, 'is', 'are')} missing: they came faster than they were read.`;
 }
 
-/** Where it listens, and for what, e.g. `on node-1: not arp`. */
+/** Describes where a capture listens, and its filter, e.g. `on node-1: not arp`. */
 export const placeAndFilter = (request: CaptureRequest): string =>
   [capturePlace(request), request.filter ?? []].flat().join(': ');
 
-/** Why it has ended by itself, and what is missing, in whole sentences. Can be empty. */
+/** Says why a capture has ended by itself, and what is missing, in whole sentences. Can be empty. */
 export function captureNotes({ notes, end }: CaptureView): string {
   const cause = end === null || end.reason === 'stopped' ? [] : [end.text];
   return [...cause, (end && droppedWords(end)) ?? '', ...notes].join(' ').trim();
 }
 
-/** The words of the command that does the same. */
+/** Returns the arguments of the `quorate capture` command for a request. */
 export function captureCommand(lab: string, request: CaptureRequest): readonly string[] {
   const { nodes, link, network, filter = '', seconds = captureLimits.seconds.usual } = request;
   return [
@@ -51,5 +51,6 @@ export function captureCommand(lab: string, request: CaptureRequest): readonly s
   ];
 }
 
-/** The nodes of a request from the word on a command line: `all`, or names with commas. */
-export const captureNodes = (word: string): string[] => (word === 'all' ? [] : [...new Set(word.split(','))]);
+/** Parses the nodes of a capture from a command line argument: `all`, or names with commas. */
+export const captureNodes = (argument: string): string[] =>
+  argument === 'all' ? [] : [...new Set(argument.split(','))];

@@ -1,27 +1,28 @@
 /**
- * What the runtimes of Go, Rust, Java and Node print before the frames of a stack. Python prints its error after them.
+ * Matches the error line that the runtimes of Go, Rust, Java and Node print before a stack trace. Python prints its
+ * error after it.
  */
-const beforeFrames = /^(?:panic: |fatal error: |thread '.*' panicked|Exception in thread |Caused by: |\w*Error: )/;
+const errorLinePattern = /^(?:panic: |fatal error: |thread '.*' panicked|Exception in thread |Caused by: |\w*Error: )/;
 
-/** A line of a stack. */
-const frame = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^Node\.js v|^note: run with /;
+/** Matches a line of a stack trace. */
+const stackFramePattern = /^\s|^goroutine \d|^created by |^[\w./*()-]+\(.*\)$|^Node\.js v|^note: run with /;
 
-/** What psql prints after its error: a place in the statement, or a hint. */
-const pointer = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
+/** Matches what psql prints after its error: a position in the statement, or a hint. */
+const psqlHintPattern = /^LINE \d+: |^\s*\^$|^password retrieved from file |^\s+Is the server running /;
 
 /**
- * The index of the line that says why a program has ended: its last one, or the one before a stack at its end. -1
- * without any.
+ * Returns the index of the line that says why a program has failed: its last one, or the one before a stack trace at
+ * its end. -1 if there are no lines.
  */
 export function causeIndex(lines: readonly string[]): number {
   const last = lines.length - 1;
-  if (!frame.test(lines[last] ?? '')) return last;
-  const cause = lines.findLastIndex((line) => beforeFrames.test(line));
+  if (!stackFramePattern.test(lines[last] ?? '')) return last;
+  const cause = lines.findLastIndex((line) => errorLinePattern.test(line));
   return cause < 0 ? last : cause;
 }
 
-/** That line of an output. Empty if there is none. */
+/** Extracts from a program's output the line that says why it has failed. Empty if there is none. */
 export function causeLine(output: string): string {
-  const lines = output.split('\n').filter((line) => line.trim() !== '' && !pointer.test(line));
+  const lines = output.split('\n').filter((line) => line.trim() !== '' && !psqlHintPattern.test(line));
   return lines[causeIndex(lines)]?.trim() ?? '';
 }

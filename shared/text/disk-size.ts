@@ -2,11 +2,11 @@
 export function diskSize(bytes: number | null): string {
   if (bytes === null) return 'size unknown';
   const megabytes = bytes / 1e6;
-  return megabytes < 999.5 ? `${short(megabytes)} MB` : `${short(megabytes / 1000)} GB`;
+  return megabytes < 999.5 ? `${formatNumber(megabytes)} MB` : `${formatNumber(megabytes / 1000)} GB`;
 }
 
-/** The disk space of all parts; null if that of one is unknown. */
+/** Sums the disk space of all parts; null if that of one is unknown. */
 export const totalBytes = (parts: readonly { readonly bytes: number | null }[]): number | null =>
   parts.reduce<number | null>((sum, { bytes }) => (sum === null || bytes === null ? null : sum + bytes), 0);
 
-const short = (number: number): string => number.toFixed(number < 9.95 ? 1 : 0);
+const formatNumber = (number: number): string => number.toFixed(number < 9.95 ? 1 : 0);

@@ -6,42 +6,45 @@ import { listed, plural } from './sentences.ts';
 type Direction = Pick<LinkState, 'from' | 'to'>;
 
 /** How many groups of links a sentence names. */
-const mostClauses = 3;
+const maxClauses = 3;
 
-/** E.g. `node-1 and node-2`, or `node-1, node-2, node-3 and 22 others`. */
-export function someNodes(names: readonly string[], word: 'and' | 'or' = 'and'): string {
+/**
+ * Formats a sorted list of nodes, abbreviated if it is long, e.g. `node-1 and node-2`, or
+ * `node-1, node-2, node-3 and 22 others`.
+ */
+export function someNodes(names: readonly string[], conjunction: 'and' | 'or' = 'and'): string {
   const nodes = names.toSorted(compareNames);
-  return listed(nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`], word);
+  return listed(nodes.length <= 4 ? nodes : [...nodes.slice(0, 3), `${nodes.length - 3} others`], conjunction);
 }
 
 /**
- * Cut directions in a sentence without a full stop, e.g. `The link between node-2 and node-3 is cut`,
+ * Describes cut links in a sentence without a full stop, e.g. `The link between node-2 and node-3 is cut`,
  * `node-1 is cut off from node-2 and node-3`, or `node-1 receives nothing from node-2`.
  */
 export function cutSummary(cuts: readonly Direction[]): string {
-  const all = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
-  const isTwoWay = ({ from, to }: Direction) => all.has(`${to} ${from}`);
+  const directions = new Set(cuts.map(({ from, to }) => `${from} ${to}`));
+  const isTwoWay = ({ from, to }: Direction) => directions.has(`${to} ${from}`);
   const [first] = cuts;
-  if (first !== undefined && all.size === 2 && isTwoWay(first))
+  if (first !== undefined && directions.size === 2 && isTwoWay(first))
     return `The link between ${listed([first.from, first.to].toSorted(compareNames))} is cut`;
   const oneWay = cuts.filter((one) => !isTwoWay(one));
   const clauses = [
-    ...sidesIn(cuts.filter(isTwoWay)).map(
-      ([these, others]) => `${someNodes(these)} ${plural(these.length, 'is', 'are')} cut off from ${someNodes(others)}`,
+    ...groupCuts(cuts.filter(isTwoWay)).map(
+      ([group, others]) => `${someNodes(group)} ${plural(group.length, 'is', 'are')} cut off from ${someNodes(others)}`,
     ),
-    ...sidesIn(oneWay).map(
-      ([these, others]) =>
-        `${someNodes(these)} ${plural(these.length, 'receives', 'receive')} nothing from ${someNodes(others)}`,
+    ...groupCuts(oneWay).map(
+      ([group, others]) =>
+        `${someNodes(group)} ${plural(group.length, 'receives', 'receive')} nothing from ${someNodes(others)}`,
     ),
   ];
-  return [...clauses.slice(0, mostClauses), ...(clauses.length > mostClauses ? ['more links are cut'] : [])].join('; ');
+  return [...clauses.slice(0, maxClauses), ...(clauses.length > maxClauses ? ['more links are cut'] : [])].join('; ');
 }
 
 /**
- * Receivers that have the same senders, each with these. The smaller side comes first, and each pair of nodes is named
- * once.
+ * Groups cuts into pairs of receivers and the senders that they all lack. The smaller side comes first, and each pair
+ * of nodes is named once.
  */
-function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly string[], readonly string[]])[] {
+function groupCuts(cuts: readonly Direction[]): readonly (readonly [readonly string[], readonly string[]])[] {
   const senders = new Map<string, Set<string>>();
   for (const { from, to } of cuts) senders.set(to, (senders.get(to) ?? new Set<string>()).add(from));
   const sides: [string[], string[]][] = [];
@@ -51,12 +54,12 @@ function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly strin
   );
   for (const node of receivers) {
     const others = sendersOf(node);
-    if (others.length === 0 || sides.length > mostClauses) continue;
-    const these = receivers.filter(
+    if (others.length === 0 || sides.length > maxClauses) continue;
+    const group = receivers.filter(
       (one) => senders.get(one)?.size === others.length && others.every((other) => senders.get(one)?.has(other)),
     );
-    sides.push([these, others]);
-    for (const one of these) {
+    sides.push([group, others]);
+    for (const one of group) {
       senders.delete(one);
       for (const other of others) senders.get(other)?.delete(one);
     }
@@ -64,19 +67,19 @@ function sidesIn(cuts: readonly Direction[]): readonly (readonly [readonly strin
   return sides;
 }
 
-/** Faults that are no cuts, e.g. `The link between node-1 and node-2 is delayed by 700 ms`. */
+/** Describes link faults other than cuts, e.g. `The link between node-1 and node-2 is delayed by 700 ms`. */
 export function slowSummary(links: readonly LinkState[]): string {
   const nodes = [...new Set(links.flatMap(({ from, to }) => [from, to]))].toSorted(compareNames);
   const faults = [...new Set(links.map(faultWords))];
   const centre = nodes.find((node) => links.every(({ from, to }) => from === node || to === node));
-  const which =
+  const subject =
     nodes.length === 2
       ? `The link between ${listed(nodes)} is`
       : centre === undefined
         ? `Links between ${someNodes(nodes)} are`
         : `${centre}'s links to ${someNodes(nodes.filter((node) => node !== centre))} are`;
   const delay = faults.length === 1 ? /^([^,]+) later$/.exec(faults.join())?.[1] : undefined;
-  if (delay !== undefined) return `${which} delayed by ${delay}`;
-  const more = faults.length > mostClauses ? ['and more'] : [];
-  return `${which} bad (${[...faults.slice(0, mostClauses), ...more].join('; ')})`;
+  if (delay !== undefined) return `${subject} delayed by ${delay}`;
+  const more = faults.length > maxClauses ? ['and more'] : [];
+  return `${subject} bad (${[...faults.slice(0, maxClauses), ...more].join('; ')})`;
 }

@@ -1,29 +1,35 @@
 import type { LinkInput, Partition } from '../model/link.ts';
 import { roleOf } from '../model/role-words.ts';
 
-/** E.g. `node-1 to node-3: 50 ms later, 10 % lost`, or `node-1 to node-3, port 6643: everything lost`. */
+/**
+ * Describes one direction of a link, e.g. `node-1 to node-3: 50 ms later, 10 % lost`, or
+ * `node-1 to node-3, port 6643: everything lost`.
+ */
 export const linkWords = (link: LinkInput): string =>
   `${link.from} to ${link.to}${link.port === undefined ? '' : `, port ${link.port}`}: ${faultWords(link)}`;
 
-/** E.g. `50 ± 10 ms later, 10 % lost, at most 1 Mbit/s`, or `normal`. */
+/** Describes the effect of a link fault, e.g. `50 ± 10 ms later, 10 % lost, at most 1 Mbit/s`, or `normal`. */
 export function faultWords(fault: Omit<LinkInput, 'from' | 'to'>): string {
   const { delayMs, loss, jitterMs = 0, rateKbit } = fault;
-  const words = [
+  const parts = [
     delayMs === 0 ? '' : `${delayMs}${jitterMs === 0 ? '' : ` ± ${jitterMs}`} ms later`,
     loss === 0 ? '' : loss === 100 ? 'everything lost' : `${loss} % lost`,
     rateKbit === undefined ? '' : `at most ${rateKbit < 1000 ? `${rateKbit} kbit/s` : `${rateKbit / 1000} Mbit/s`}`,
   ].filter((part) => part !== '');
-  return words.length === 0 ? 'normal' : words.join(', ');
+  return parts.length === 0 ? 'normal' : parts.join(', ');
 }
 
-/** The name of a node, or a role with its article, e.g. `the leader` or `a standby`. */
+/**
+ * Formats a node argument for a sentence: a node's name as it is, and a role with its article, e.g. `the leader` or
+ * `a standby`.
+ */
 export function nodeOrRole(word: string): string {
   const role = roleOf(word);
   if (role === undefined) return word;
   return `${role !== 'follower' ? 'the' : /^[aeiou]/.test(word) ? 'an' : 'a'} ${word}`;
 }
 
-/** A partition as it is asked for, before it is known who has which role, e.g. `Isolate the leader`. */
+/** Describes a requested partition, before its roles are resolved to nodes, e.g. `Isolate the leader`. */
 export function partitionWords(partition: Partition): string {
   if (partition.shape === 'ring') return 'Partition as a ring';
   if (partition.shape === 'groups') {

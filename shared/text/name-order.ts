@@ -1,8 +1,8 @@
 /**
- * Names of labs and nodes, and versions, with numbers that are exact as a `number`. In the collator's order, as in
- * ASCII, the hyphen comes first, then the dot, the digits and the letters.
+ * Matches the names that can be compared without a collator: those of labs and nodes, and versions, whose numbers are
+ * exact as a `number`. For these, the collator's order is that of ASCII: hyphen, dot, digits, letters.
  */
-const plain = /^(?!.*\d{16})[a-z\d.-]{0,32}$/;
+const plainName = /^(?!.*\d{16})[a-z\d.-]{0,32}$/;
 
 let collator: Intl.Collator | undefined;
 
@@ -11,8 +11,8 @@ let collator: Intl.Collator | undefined;
  * process takes 10 ms and 3 MB (Node 20).
  */
 export function compareNames(a: string, b: string): number {
-  // Once it exists, it is also the faster way.
-  if (collator !== undefined || !plain.test(a) || !plain.test(b))
+  // Once the collator exists, it is also the faster method.
+  if (collator !== undefined || !plainName.test(a) || !plainName.test(b))
     return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
   for (let i = 0, k = 0; ;) {
     const [endA, endB] = [endOfDigits(a, i), endOfDigits(b, k)];

@@ -1,6 +1,6 @@
 import type { NodeAction } from '../model/node-action.ts';
 
-/** What each action on a node is called in buttons, questions and the command history. */
+/** What each action on a node is called in buttons, confirmations and the command history. */
 export const nodeVerbs: Readonly<Record<NodeAction, string>> = {
   stop: 'Stop',
   start: 'Start',

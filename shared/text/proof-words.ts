@@ -9,17 +9,20 @@ import type {
 } from '../model/proof.ts';
 import { listed, plural } from './sentences.ts';
 
-/** What a proof does to a lab, a paragraph each. The app and the command line show it before they ask. */
+/**
+ * Returns the paragraphs that explain what a proof does to a lab. The app and the command line show them before they
+ * ask for confirmation.
+ */
 export function proofNotice({ nodes, database, held }: ProofPreview): readonly string[] {
-  const which = nodes.length > 4 ? `${nodes.length} nodes` : listed(nodes);
+  const targets = nodes.length > 4 ? `${nodes.length} nodes` : listed(nodes);
   return [
-    `Quorate takes a snapshot and kills ${which}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
+    `Quorate takes a snapshot and kills ${targets}${nodes.length > 1 ? ', one at a time,' : ''} while a client writes to ${database}. It starts ${plural(nodes.length, 'the', 'each')} node again, and restores the snapshot if that does not bring the lab back. A restore discards what you write meanwhile.`,
     'A snapshot holds disks, not processes. Daemons that you stopped or paused run again, settings and files that are only in memory are lost, and another node may lead.',
     ...(held.length === 0 ? [] : [`In this lab, ${listed(held)}.`]),
   ];
 }
 
-const happenings: Readonly<Record<Happened, string>> = {
+const outcomeTexts: Readonly<Record<Happened, string>> = {
   writes: 'writes go on',
   'no-writes': 'writes stop',
   'lost-writes': 'writes are lost',
@@ -27,37 +30,44 @@ const happenings: Readonly<Record<Happened, string>> = {
   'no-first-write': 'no write before the kill',
 };
 
-const judgements: Readonly<Record<Judgement, string>> = {
+const judgementTexts: Readonly<Record<Judgement, string>> = {
   right: 'as predicted',
   'too-much': 'promised too much',
   'too-careful': 'too careful',
 };
 
-/** The cells of a row in the table of a proof. */
+/** Formats one trial (the kill of one node) as the cells of a row in a proof's table. */
 export function trialCells({ predicted, maybe, happened, judgement, secondsWithoutWrites }: TrialResult) {
-  const isFirst = happened === 'no-first-write';
-  const now = predicted ? 'clients can write' : 'no writes now';
-  const hasNoEnd = isFirst || happened === 'no-writes';
+  const failedBeforeKill = happened === 'no-first-write';
+  const predictionBeforeKill = predicted ? 'clients can write' : 'no writes now';
+  const hasNoEnd = failedBeforeKill || happened === 'no-writes';
   return {
-    predicted: isFirst ? now : maybe === true ? 'writes may stop' : happenings[predicted ? 'writes' : 'no-writes'],
-    happened: happenings[happened],
+    predicted: failedBeforeKill
+      ? predictionBeforeKill
+      : maybe === true
+        ? 'writes may stop'
+        : outcomeTexts[predicted ? 'writes' : 'no-writes'],
+    happened: outcomeTexts[happened],
     seconds: `${hasNoEnd ? '> ' : ''}${secondsWithoutWrites.toFixed(1)} s`,
-    judgement: judgements[judgement],
+    judgement: judgementTexts[judgement],
   };
 }
 
-/** What the cells of a trial do not say, a sentence each. @param began the headline with which the proof began */
-export function trialNotes(trial: TrialResult, began: string): readonly string[] {
+/**
+ * Returns further details of a trial, a sentence each.
+ * @param initialHeadline the headline with which the proof began
+ */
+export function trialNotes(trial: TrialResult, initialHeadline: string): readonly string[] {
   const { headline, reason, happened, why, from } = trial;
   const isError = happened === 'no-writes' || happened === 'no-first-write';
   return [
-    ...(headline === began ? [] : [`The lab had changed. Its headline was "${headline}".`]),
+    ...(headline === initialHeadline ? [] : [`The lab had changed. Its headline was "${headline}".`]),
     ...(reason === null ? [] : [`Predicted because: ${reason}.`]),
     ...(why === null ? [] : [isError ? `The client on ${from} got: ${why}` : why]),
   ];
 }
 
-/** The result in a sentence. Null until there is one. */
+/** States a proof's result in a sentence. Null until there is one. */
 export function proofSummary({
   judgement,
   trials,
@@ -66,22 +76,22 @@ export function proofSummary({
   readonly trials: Readonly<StoredProof['trials']>;
 }): string | null {
   if (judgement === null) return null;
-  const those = trials.filter((trial) => trial.judgement === judgement);
+  const worstTrials = trials.filter((trial) => trial.judgement === judgement);
   const nodes = listed(
-    those.map(({ node }) => node),
+    worstTrials.map(({ node }) => node),
     'or',
   );
-  const failsNow = those.some(({ happened }) => happened === 'no-first-write');
+  const failsNow = worstTrials.some(({ happened }) => happened === 'no-first-write');
   if (judgement === 'too-much')
     return `The headline promised too much: ${failsNow ? 'clients cannot write even before a kill' : `the lab cannot lose ${nodes}`}.`;
   if (judgement === 'too-careful') return `The headline is too careful: the lab can lose ${nodes}.`;
-  if (those.every(({ happened }) => happened === 'no-first-write'))
+  if (worstTrials.every(({ happened }) => happened === 'no-first-write'))
     return 'Clients cannot write, and the headline does not say that they can. No node was killed.';
-  const tried = those.length === 2 ? 'both nodes' : `all ${those.length} nodes`;
-  return `The headline was right for ${those.length === 1 ? nodes : `${tried} that were tried`}.`;
+  const tried = worstTrials.length === 2 ? 'both nodes' : `all ${worstTrials.length} nodes`;
+  return `The headline was right for ${worstTrials.length === 1 ? nodes : `${tried} that were tried`}.`;
 }
 
-/** How the lab was put back, a sentence each. The changes are not included. */
+/** Describes how the lab was restored after a proof, a sentence each. The remaining changes are not included. */
 export function putBackWords({ restarted, restores }: Pick<ProofView, 'restarted' | 'restores'>): readonly string[] {
   if (restores.length > 0) return [...restores, 'That restarted all nodes, so what was only in their memory is gone.'];
   if (restarted.length === 0) return ['No node was restarted.'];
@@ -91,7 +101,7 @@ export function putBackWords({ restarted, restores }: Pick<ProofView, 'restarted
   ];
 }
 
-/** The warning and the refusal for a lab whose proof has not ended. */
+/** Returns the text of the warning and the refusal for a lab whose proof has not ended. */
 export function openProofWords(
   lab: string,
   { snapshot, state, restores }: OpenProof,

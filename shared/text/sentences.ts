@@ -1,6 +1,6 @@
 /** Joins names, e.g. `a, b and c`. */
-export function listed(names: readonly string[], word = 'and'): string {
-  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} ${word} ${names.at(-1) ?? ''}`;
+export function listed(names: readonly string[], conjunction = 'and'): string {
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1) ?? ''}`;
 }
 
 /** Returns the singular or the plural. */

@@ -1,10 +1,10 @@
-/** One word, quoted for a POSIX shell if necessary. */
-function shellWord(word: string): string {
-  if (/^[A-Za-z0-9_./:=@%+,-]+$/.test(word)) return word;
-  return `'${word.replaceAll("'", `'\\''`)}'`;
+/** Quotes one argument for a POSIX shell, if necessary. */
+function quoteArgument(argument: string): string {
+  if (/^[A-Za-z0-9_./:=@%+,-]+$/.test(argument)) return argument;
+  return `'${argument.replaceAll("'", `'\\''`)}'`;
 }
 
-/** The words as one shell command line, e.g. `ovs-vsctl set open . 'external-ids:a="b"'`. */
-export function shellLine(words: readonly string[]): string {
-  return words.map(shellWord).join(' ');
+/** Joins arguments into one shell command line, e.g. `ovs-vsctl set open . 'external-ids:a="b"'`. */
+export function shellLine(argv: readonly string[]): string {
+  return argv.map(quoteArgument).join(' ');
 }

@@ -1,7 +1,8 @@
 import type { NodeView } from '../model/node.ts';
 
 /**
- * E.g. `25.03.0`, or `ovn-northd 25.03.0, ovn-controller 23.03.1` while its programs differ. Empty if none has told.
+ * Formats the versions that a node runs, e.g. `25.03.0`, or `ovn-northd 25.03.0, ovn-controller 23.03.1` while its
+ * programs differ. Empty if none has reported one.
  */
 export function versionWords({ versions = {} }: Pick<NodeView, 'versions'>): string {
   const distinct = [...new Set(Object.values(versions))];

@@ -3,7 +3,7 @@ import { hasMachines, type LabRequest } from '../model/request.ts';
 import { plural } from '../text/sentences.ts';
 import { labsOf, type AskedLab, type LabNeeds, type Walkthrough } from './walkthrough.ts';
 
-/** What the user is shown before a walkthrough of somebody else starts. */
+/** The labs and privileges that a third-party walkthrough needs, which the user sees before it starts. */
 export interface Rights {
   readonly labs: readonly {
     /** E.g. `LXD, 1 node, instances=true`. */
@@ -14,27 +14,30 @@ export interface Rights {
   readonly overHost: readonly string[];
 }
 
-/** The first lab of a walkthrough, and those that its commands deploy. */
+/**
+ * Lists the labs that a walkthrough needs, with their privileges: its first lab, and those that its commands deploy.
+ */
 export function askedLabs(
   walkthrough: Walkthrough,
-  infoOf: (needs: LabNeeds) => RecipeInfo | undefined,
+  getRecipeInfo: (needs: LabNeeds) => RecipeInfo | undefined,
 ): readonly AskedLab[] {
   return labsOf(walkthrough).map((needs) => {
-    const info = infoOf(needs);
+    const info = getRecipeInfo(needs);
     return { title: info?.title ?? needs.recipe, needs, privileges: info?.privileges ?? [] };
   });
 }
 
-/** What decides the rights of a lab that exists. */
+/** The properties of an existing lab that determine its privileges. */
 export type ExistingLab = Pick<LabRequest, 'settings' | 'on' | 'vm'>;
 
 /**
- * @param existing the lab that is used instead of a new one. It can have more rights than the file asks for, and
- *   containers instead of machines
+ * Determines which privileges the labs of a walkthrough are actually granted.
+ * @param existing the lab that is used instead of the first one. It can have more privileges than the file asks for,
+ *   and containers instead of virtual machines
  */
-export function rightsOf(asked: readonly AskedLab[], existing: ExistingLab | null = null): Rights {
+export function rightsOf(requestedLabs: readonly AskedLab[], existing: ExistingLab | null = null): Rights {
   const overHost = new Set<string>();
-  const labs = asked.map(({ title, needs, privileges }, index) => {
+  const labs = requestedLabs.map(({ title, needs, privileges }, index) => {
     const used = index === 0 ? existing : null;
     const isVirtual = used === null ? needs.on === 'vm' : hasMachines(used);
     const isOn = (key: string) => [needs, used].some((lab) => lab?.settings?.[key] === true);
@@ -45,13 +48,13 @@ export function rightsOf(asked: readonly AskedLab[], existing: ExistingLab | nul
       `${needs.nodes} ${plural(needs.nodes, 'node', 'nodes')}`,
       ...(isVirtual ? ['virtual machines'] : []),
       ...(needs.memoryMiB === undefined ? [] : [`${needs.memoryMiB} MiB each`]),
-      ...pairs(needs.settings),
-      ...(needs.then ?? []).map((next) => ['then', next.do, next.on ?? [], pairs(next.with)].flat().join(' ')),
+      ...formatSettings(needs.settings),
+      ...(needs.then ?? []).map((next) => ['then', next.do, next.on ?? [], formatSettings(next.with)].flat().join(' ')),
     ];
     return { text: parts.join(', '), privileges: granted.filter((one) => !one.overHost).map(({ text }) => text) };
   });
   return { labs, overHost: [...overHost] };
 }
 
-const pairs = (settings: LabNeeds['settings'] = {}) =>
+const formatSettings = (settings: LabNeeds['settings'] = {}) =>
   Object.entries(settings).map(([key, value]) => `${key}=${value}`);

@@ -1,7 +1,7 @@
 /**
- * The keys that put a command at the prompt of bash, in place of what stands there (Ctrl-E, Ctrl-U). Several lines and
- * tabs are pasted, so that no line runs before Enter, none becomes the input of the one before it, and no tab completes
- * a word.
+ * Returns the keystrokes that put a command at the prompt of bash, replacing what is there (Ctrl-E, Ctrl-U). A command
+ * with several lines or tabs is sent as a bracketed paste, so that no line runs before Enter, none becomes the input of
+ * the one before it, and no tab completes a word.
  */
 export function keysFor(command: string, enter: boolean): string {
   const text = /[\n\t]/.test(command) ? `\x1b[200~${command}\x1b[201~` : command;

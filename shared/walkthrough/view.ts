@@ -2,23 +2,26 @@ import type { WireError } from '../errors.ts';
 import type { Millis } from '../model/observed.ts';
 import type { Problem, WalkthroughStep } from './walkthrough.ts';
 
-/** `unknown`: it could not be checked, e.g. because a node does not respond. That is different from `open`. */
+/**
+ * The state of a walkthrough's check. `open`: not met yet. `unknown`: it could not be checked, e.g. because a node does
+ * not respond.
+ */
 export type CheckState = 'open' | 'done' | 'unknown';
 
 export interface CheckView {
   readonly state: CheckState;
   /**
-   * What was seen, and what is missing, e.g. `node-3 is not a member yet; 2 of 3 nodes are`. Empty before the first
-   * answer.
+   * What was observed, and what is missing, e.g. `node-3 is not a member yet; 2 of 3 nodes are`. Empty before the first
+   * result.
    */
   readonly message: string;
   /** When it got this state. */
   readonly since: Millis;
 }
 
-/** How a command went, whether the learner typed it or Quorate ran it. */
+/** The state of a walkthrough's command, whether the learner typed it or Quorate ran it. */
 export interface CommandState {
-  /** `done`: it succeeded once, or failed if it is meant to. A later run does not take that back. */
+  /** `done`: it succeeded once, or failed if it is meant to. A later run does not reset that. */
   readonly state: 'todo' | 'running' | 'done' | 'failed';
   /** About its last run, e.g. `It failed with exit code 1.` Can have `code`. Empty if there is nothing to say. */
   readonly note: string;
@@ -42,7 +45,7 @@ export interface SavedValue {
   readonly step: number;
 }
 
-/** Something that a walkthrough does with the lab at the moment. */
+/** A task that a walkthrough is performing on the lab. */
 export interface WalkthroughWork {
   readonly kind: 'deploy' | 'solve' | 'jump';
   /** What is being done now, e.g. `microovn cluster add node-2`. */
@@ -77,14 +80,14 @@ export interface WalkthroughView {
   readonly complete: boolean;
   /** Indexes of skipped steps whose commands the lab lacks, so that this step may not work. */
   readonly missed: readonly number[];
-  /** The step names nodes that are still being looked up, e.g. the leader, so it cannot be shown yet. */
+  /** True while nodes that the step names, e.g. the leader, are still being looked up, so it cannot be shown yet. */
   readonly waiting: boolean;
-  /** Set after the last step, in whose place it is shown. */
+  /** The closing summary. Set after the last step, in whose place it is shown. */
   readonly end: WalkthroughEnd | null;
   readonly work: WalkthroughWork | null;
-  /** Why the last work failed; null once something else is started, or the learner has done what it could not. */
+  /** Why the last task failed; null once another is started, or the learner has done what it could not. */
   readonly error: WireError | null;
-  /** Mistakes in a file that was changed meanwhile. The last version without mistakes is shown. */
+  /** Validation errors in a file that was changed meanwhile. The last valid version is shown. */
   readonly problems: readonly Problem[];
 }
 

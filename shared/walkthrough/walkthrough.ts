@@ -103,11 +103,11 @@ export interface CommandBlock {
   readonly node: string | null;
   /** As written, e.g. `microovn cluster join $token`. It can have several lines. */
   readonly text: string;
-  /** Its output is kept under this name, for `$NAME` in later commands. */
+  /** Its output is saved under this name, for `$NAME` in later commands. */
   readonly save: string | null;
-  /** It is meant to fail. */
+  /** True if the command is meant to fail. */
   readonly fails: boolean;
-  /** Its effect is lost when the node restarts, so a snapshot cannot keep it. */
+  /** True if its effect is lost when the node restarts, so a snapshot cannot preserve it. */
   readonly volatile: boolean;
   readonly action: LabAction | null;
   readonly line: number;
@@ -115,15 +115,15 @@ export interface CommandBlock {
 
 /** What one of Quorate's own commands does with the lab. */
 export type LabAction =
-  /** Without a node it applies to all. */
+  /** Without a node, the action applies to all nodes. */
   | { readonly verb: 'node'; readonly action: NodeAction; readonly node: string | null }
-  /** Only a power failure can be for all nodes. */
+  /** `node` can only be null, for all nodes, with the fault `power`. */
   | { readonly verb: 'disk'; readonly node: string | null; readonly fault: DiskFault; readonly force: boolean }
   | { readonly verb: 'add-member' }
   | { readonly verb: 'remove-member' | 'replace-member'; readonly node: string; readonly force: boolean }
   | {
       readonly verb: 'do';
-      /** Of an action of the recipe. */
+      /** The id of an action of the recipe. */
       readonly id: string;
       readonly node: string | null;
       readonly settings: Readonly<Record<string, string>>;
@@ -132,7 +132,7 @@ export type LabAction =
   | { readonly verb: 'link'; readonly links: readonly LinkInput[]; readonly seconds?: number }
   | { readonly verb: 'partition'; readonly partition: Partition; readonly network?: string; readonly seconds?: number }
   | { readonly verb: 'heal' }
-  /** One that is part of Quorate, or from a seed. */
+  /** Runs an experiment that ships with Quorate, or a random one from a seed. */
   | { readonly verb: 'experiment'; readonly source: { readonly shipped: string } | { readonly seed: number } }
   /** Starts the capture of the app, and does not wait for its end. */
   | { readonly verb: 'capture'; readonly request: CaptureRequest }
@@ -142,7 +142,7 @@ export type LabAction =
 export interface Check {
   /** Unique in the walkthrough. */
   readonly id: string;
-  /** What is to be reached, e.g. `node-2 is a member`. */
+  /** The goal, e.g. `node-2 is a member`. */
   readonly content: readonly Inline[];
   /** How it is checked, as written: `members.node-2.status = ONLINE`, or `node-1$ COMMAND`. */
   readonly condition: string;
@@ -163,7 +163,7 @@ export interface Choice {
   readonly right: boolean;
 }
 
-/** A mistake in the file of a walkthrough. */
+/** A validation error in a user's file, such as a walkthrough. */
 export interface Problem {
   /** Counted from 1. */
   readonly line: number;
@@ -201,16 +201,17 @@ export interface CardProgress {
 }
 
 /**
- * The file of a walkthrough as it is now, for a preview, and to ask before a walkthrough of somebody else is started.
+ * The current contents of a walkthrough's file, for a preview, and for the confirmation before a third-party
+ * walkthrough starts.
  */
 export interface WalkthroughFile {
-  /** Null if it has mistakes. */
+  /** Null if the file has validation errors. */
   readonly walkthrough: Walkthrough | null;
   readonly problems: readonly Problem[];
-  /** What may not be meant as it is read. It can be started all the same. */
+  /** Parts that may be read differently than the author meant. It can still be started. */
   readonly warnings?: readonly Problem[];
   readonly shipped: boolean;
-  /** The labs that it deploys. Missing if it has mistakes. */
+  /** The labs that it deploys. Missing if it has validation errors. */
   readonly labs?: readonly AskedLab[];
   /** Every command that it offers, plus those that its checks run by themselves, in order. */
   readonly commands: readonly { readonly on: string; readonly text: string; readonly byItself: boolean }[];
@@ -219,16 +220,16 @@ export interface WalkthroughFile {
 /** What was recorded in a lab, as the draft of a walkthrough. */
 export interface WalkthroughDraft {
   readonly text: string;
-  /** Absolute path of the file that has it, too. */
+  /** Absolute path of the file in which the draft is stored. */
   readonly path: string;
 }
 
-/** The labs that a walkthrough uses, one after the other. Most have only one. */
+/** Lists the labs that a walkthrough uses, one after the other. Most have only one. */
 export function labsOf({ needs, steps }: Walkthrough): readonly LabNeeds[] {
   return [needs, ...steps.flatMap((step) => replacementsIn(step))];
 }
 
-/** The labs that the commands of a step deploy in place of the current one. */
+/** Lists the labs that the commands of a step deploy in place of the current one. */
 export function replacementsIn({ blocks }: Pick<WalkthroughStep, 'blocks'>): readonly LabNeeds[] {
   return blocks.flatMap((block) => {
     if (block.type === 'hint' || block.type === 'solution') return replacementsIn(block);
@@ -236,7 +237,7 @@ export function replacementsIn({ blocks }: Pick<WalkthroughStep, 'blocks'>): rea
   });
 }
 
-/** Why a lab cannot be used for a walkthrough, e.g. `it has 3 nodes instead of 2`; null if it can. */
+/** Returns why a lab cannot be used for a walkthrough, e.g. `it has 3 nodes instead of 2`; null if it can. */
 export function whyUnfit(needs: LabNeeds, request: LabRequest): string | null {
   if (request.recipe !== needs.recipe) return `its recipe is ${request.recipe} instead of ${needs.recipe}`;
   if (needs.recipeVersion !== undefined && request.recipeVersion !== needs.recipeVersion)

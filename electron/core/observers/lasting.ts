@@ -31,7 +31,7 @@ export class Lasting {
    * Runs `check`, which reports all current problems through its argument. A problem that it does not report is
    * forgotten.
    */
-  round<T>(now: Millis, check: (lasts: Lasts) => T, { isComplete = false }: RoundOptions = {}): T {
+  round<T>(now: Millis, check: (hasPersisted: Lasts) => T, { isComplete = false }: RoundOptions = {}): T {
     const skipsDebounce = isComplete && !this.#wasComplete;
     const current = new Map<string, Millis>();
     let nextDueMs = Number.POSITIVE_INFINITY;

@@ -148,7 +148,7 @@ class LifeCycle implements ObservedLab {
   }
 
   current(): Observations {
-    return this.#debouncer.round(this.now(), (lasts) => this.#watch.current(lasts));
+    return this.#debouncer.round(this.now(), (hasPersisted) => this.#watch.current(hasPersisted));
   }
 
   get settled(): boolean {

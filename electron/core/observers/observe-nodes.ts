@@ -13,7 +13,7 @@ export interface PolledProduct<Report> extends Poll<Report> {
   /** Name of the daemon that is polled. It is shown on each node that responds. */
   readonly service: string;
   view(nodes: readonly Seen<Report>[], lab: ObservedLab): ProductView;
-  warnings?(view: ProductView, lasts: Lasts, lab: ObservedLab): readonly Warning[];
+  warnings?(view: ProductView, hasPersisted: Lasts, lab: ObservedLab): readonly Warning[];
 }
 
 /**
@@ -25,14 +25,14 @@ export function observeNodes<Report>(product: PolledProduct<Report>): (context: 
   return observeWith((lab) => {
     const getNodes = pollNodes(lab, product);
     return {
-      current: (lasts) => {
+      current: (hasPersisted) => {
         const nodes = getNodes();
         const view = product.view(nodes, lab);
         return {
           ...view,
           services: new Map(nodes.map(({ name, answers }) => [name, answers ? [service] : []])),
           answers: new Map(nodes.map((node) => [node.name, observedBy(service, node)])),
-          warnings: product.warnings?.(view, lasts, lab) ?? [],
+          warnings: product.warnings?.(view, hasPersisted, lab) ?? [],
         };
       },
     };

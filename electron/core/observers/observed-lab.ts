@@ -29,9 +29,9 @@ export interface Part {
 export interface Watch extends Part {
   /**
    * Returns the current observations.
-   * @param lasts debounces problems that only count if they persist. One that is not reported in a call is over.
+   * @param hasPersisted debounces problems that only count if they persist. One that is not reported in a call is over.
    */
-  current(lasts: Lasts): Observations;
+  current(hasPersisted: Lasts): Observations;
 }
 
 /** Opens the sources of a product, and returns its watch. */

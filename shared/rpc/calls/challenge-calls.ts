@@ -4,18 +4,18 @@ import { labName } from '../names.ts';
 
 /** The calls about challenges. */
 export const challengeCalls = {
-  /** The recipes that have any. */
+  /** Lists the recipes that have challenges. */
   'challenge.list': v.strictObject({}),
   /** Returns when the deploy has begun. The topic `challenge` says when the trouble is staged. */
   'challenge.start': challengeInput,
   /** Destroys the lab, and starts the same challenge under its name. */
   'challenge.again': labName,
-  /** Tries the goals with a real client. If all are met, the challenge is solved. */
+  /** Checks the goals with a real client. If all are met, the challenge is solved. */
   'challenge.check': labName,
   /** Adds the next hint. After the last one, it brings the repair up to date. */
   'challenge.hint': labName,
   'challenge.giveUp': labName,
-  /** Makes an ordinary lab of one whose challenge has ended, or could not be set up. */
+  /** Turns a lab whose challenge has ended, or could not be set up, into an ordinary lab. */
   'challenge.close': labName,
 } as const;
 

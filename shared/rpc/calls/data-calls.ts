@@ -7,9 +7,12 @@ const snapshotName = v.strictObject({ lab: v.string(), name: v.string() });
 
 /** The calls for snapshots, saved data and uploads. */
 export const dataCalls = {
-  /** Those of the names that exist in a folder of a node. */
+  /** Returns which of the names already exist in a folder of a node. */
   'upload.existing': v.strictObject(uploadTarget),
-  /** Begins to copy files into a node, which changes at `upload.end`. It is cancelled after a minute without a part. */
+  /**
+   * Begins to copy files into a node, which only changes at `upload.end`. It is cancelled after a minute without a
+   * part.
+   */
   'upload.start': uploadStart,
   /** Returns when the node has room for the next part. */
   'upload.write': uploadPart,
@@ -25,7 +28,7 @@ export const dataCalls = {
   /** Begins a save or a load. `transfer-data.ts` makes these calls in their order. */
   'data.open': dataRequest,
   'data.write': dataPart,
-  /** Has the product read the written files. Returns what `data.load` would do, and changes nothing. */
+  /** Lets the product check the uploaded files. Returns what `data.load` would do, and changes nothing. */
   'data.preview': transferId,
   'data.load': v.strictObject({ ...transferId.entries, ignoreErrors: v.boolean() }),
   'data.save': transferId,

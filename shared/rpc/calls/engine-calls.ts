@@ -5,7 +5,10 @@ import type { OldImage, RemovedImage } from '../../model/recipe.ts';
 /** The calls for engines, node images and damaged state files. */
 export const engineCalls = {
   'engine.look': v.strictObject({}),
-  /** Where labs can run. With `check` also the state of each engine, which can take some seconds. */
+  /**
+   * Lists the engine targets on which labs can run. With `check`, also the state of each engine, which can take some
+   * seconds.
+   */
   'engine.places': v.strictObject({ check: v.optional(v.boolean()) }),
   /** Forgets the labs of engines that were removed from this machine, and returns their names. */
   'engine.forget': v.strictObject({}),

@@ -10,12 +10,12 @@ import {
 } from '../../model/link.ts';
 import { labName, forcedLab } from '../names.ts';
 
-const labLinks = v.strictObject({
+const linksInput = v.strictObject({
   ...forcedLab,
   links: v.pipe(v.array(linkInput), v.minLength(1), v.maxLength(10_000)),
   seconds: linkSeconds,
 });
-const labPartition = v.strictObject({
+const labPartitionInput = v.strictObject({
   ...forcedLab,
   partition: partitionInput,
   network: v.optional(v.string()),
@@ -27,22 +27,22 @@ export const faultCalls = {
   /** `links.set` for one direction. */
   'link.set': v.strictObject({ lab: v.string(), ...linkInput.entries }),
   /**
-   * Sets or repairs many links at once, and returns when all act. The first fault can build an image: see the topic
-   * `netImage`.
+   * Sets or repairs many links at once, and returns when all are in effect. The first fault can build an image: see the
+   * topic `netImage`.
    */
-  'links.set': labLinks,
+  'links.set': linksInput,
   /** Splits a lab in one network (`NetworkView.role`) or in all. Replaces the earlier cuts. */
-  'links.partition': labPartition,
+  'links.partition': labPartitionInput,
   /** Ends all faults of links. */
   'links.heal': v.strictObject(forcedLab),
   /** What `links.set`, `links.partition` or `links.heal` would do with this input, or its refusal. Changes nothing. */
-  'links.preview': v.union([labLinks, labPartition, labName]),
+  'links.preview': v.union([linksInput, labPartitionInput, labName]),
   /**
-   * Tries what faults of links and captures need of the kernel of an engine. Null if their image is missing, unless
+   * Tests the kernel features of an engine that link faults and captures need. Null if their image is missing, unless
    * `build` is set.
    */
   'links.check': v.strictObject({ on: v.optional(v.string()), build: v.optional(v.boolean()) }),
-  /** Breaks the disk of a node, or cuts its power. `links.heal` ends the faults that last. */
+  /** Breaks the disk of a node, or cuts its power. `links.heal` ends the persistent faults. */
   'disk.break': diskBreak,
 } as const;
 

@@ -8,8 +8,8 @@ import type { NodeLines } from '../../node-lines.ts';
 import { labName, runId, forcedLab } from '../names.ts';
 import type { Resolved } from '../../verdict/roles.ts';
 
-const leavingMember = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
-const askedAction = v.strictObject({
+const memberRemovalInput = v.strictObject({ lab: v.string(), node: v.string(), force: v.optional(v.boolean()) });
+const actionInput = v.strictObject({
   lab: v.string(),
   action: v.string(),
   node: v.optional(v.string()),
@@ -31,8 +31,10 @@ export const labCalls = {
     /** Where the file is, if that is known. It can then name a recipe as `./folder`. */
     path: v.optional(v.string()),
   }),
-  /** The lab once all checks have ended. With `usage: false`, the engine is not asked for the usage of the nodes. With
-   * `warnings: false`, warnings that need some time are not waited for. */
+  /**
+   * Returns the lab's view once all checks have finished. With `usage: false`, the nodes' usage is not measured. With
+   * `warnings: false`, warnings that need some time are not waited for.
+   */
   'lab.inspect': v.strictObject({
     lab: v.string(),
     usage: v.optional(v.boolean()),
@@ -46,7 +48,7 @@ export const labCalls = {
   'lab.script': v.union([labName, v.pick(requestInput, ['recipe', 'recipeVersion'])]),
   /** The files that the lab was deployed with, e.g. preseeds. */
   'lab.documents': labName,
-  /** What a user would type for actions on its nodes. */
+  /** The engine's command templates for actions on the lab's nodes, as a user would type them. */
   'lab.nodeLines': labName,
   /** The actions after the deploy, with their states. Can be empty. */
   'lab.followUps': labName,
@@ -63,17 +65,17 @@ export const labCalls = {
   'lab.act': v.strictObject({ ...forcedLab, action: v.picklist(['stop', 'start', 'restart']) }),
   'node.act': v.strictObject({ ...forcedLab, node: v.string(), action: v.picklist(nodeActions) }),
   /**
-   * The nodes that names and roles such as `leader` mean now. With `port`, roles are those of the database that serves
+   * Resolves node names and roles such as `leader` to nodes. With `port`, roles are those of the database that serves
    * it.
    */
   'node.resolve': v.strictObject({ lab: v.string(), words: v.array(v.string()), port: v.optional(v.number()) }),
   'member.add': labName,
-  'member.remove': leavingMember,
-  'member.replace': leavingMember,
+  'member.remove': memberRemovalInput,
+  'member.replace': memberRemovalInput,
   /** Runs an action of the recipe (`RecipeInfo.actions`). */
-  'lab.action': askedAction,
+  'lab.action': actionInput,
   /** What the user has to know before an action with `warns` runs now. Refused as the action would be. */
-  'action.caution': askedAction,
+  'action.caution': actionInput,
   /**
    * Which actions can be started now on a node, or without a node for the whole lab, e.g. none that restores a node
    * that is not evacuated.
@@ -83,7 +85,7 @@ export const labCalls = {
   'run.retry': runId,
   'run.keep': runId,
   'run.undo': runId,
-  /** Returns the command line and output of one command, without masked secrets. */
+  /** Returns the command line and output of one command, with its secrets unmasked. */
   'run.reveal': v.strictObject({
     runId: v.string(),
     step: v.string(),

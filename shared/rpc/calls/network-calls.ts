@@ -16,14 +16,17 @@ export const networkCalls = {
   /** The logical flows of the switch or router with this id. */
   'network.flows': v.strictObject({ lab: v.string(), id: v.string() }),
   'network.trace': v.strictObject({ lab: v.string(), ...traceInput }),
-  /** Returns when it listens. It replaces the lab's last capture then, and goes on without its caller. */
+  /**
+   * Starts a capture, and returns once it is listening. It then replaces the lab's last capture, and continues without
+   * its caller.
+   */
   'capture.start': v.strictObject({ lab: v.string(), ...captureInput }),
-  /** Its packets are kept. */
+  /** Stops a capture, and keeps its packets. */
   'capture.stop': labName,
   'capture.discard': labName,
-  /** `id` is that of a `CaptureView`. */
+  /** Returns a page of packets. `id` is that of a `CaptureView`. */
   'capture.packets': v.strictObject({ id: v.string(), from: index, count: rowCount }),
-  /** Without `from`, the last rows. */
+  /** Returns rows of a sequence diagram; without `from`, the last ones. */
   'capture.sequence': v.strictObject({
     id: v.string(),
     service: v.string(),
@@ -31,7 +34,7 @@ export const networkCalls = {
     from: v.optional(index),
     count: rowCount,
   }),
-  /** A part of the pcap file: first that `from` 0, then that from `next`. */
+  /** Returns a chunk of the pcap file. Begin with `from` 0, then pass each chunk's `next`. */
   'capture.file': v.strictObject({ id: v.string(), from: index }),
 } as const;
 

@@ -13,16 +13,16 @@ import { labName } from '../names.ts';
 /** The calls for recipes and their approval. */
 export const recipeCalls = {
   'recipe.list': v.strictObject({}),
-  /** Reads a recipe that is a folder, and runs nothing of it. From then on, this backend knows its hash. */
+  /** Reads a recipe folder without running any of it. From then on, this backend knows its hash. */
   'recipe.look': recipeSource,
   /**
-   * Lets a version of `recipe.look` run, and keeps a copy of it. Until then, calls that need it fail with
-   * `input/unapproved`.
+   * Allows a version that `recipe.look` has read to run, and stores a copy of it. Until then, calls that need it fail
+   * with `input/unapproved`.
    */
   'recipe.approve': recipeApproval,
-  /** Takes an added recipe off the list, and ends its approvals. Its labs keep working. */
+  /** Takes an added recipe off the list, and revokes its approvals. Its labs keep working. */
   'recipe.remove': v.strictObject({ name: v.string() }),
-  /** Keeps the result of `quorate recipe test` for a version. */
+  /** Stores the result of `quorate recipe test` for a version. */
   'recipe.keepTest': v.strictObject({ hash: recipeHash, result: recipeTestResult }),
   /** The version of its recipe that a lab has. */
   'lab.recipe': labName,

@@ -16,7 +16,7 @@ const index = v.pipe(v.number(), v.integer(), v.minValue(0));
 
 /** The calls for drills, experiments, proofs, Keep writing, and their results. */
 export const trialCalls = {
-  /** The same for a capture in Results, by the id of its result. */
+  /** Returns a chunk of the pcap file of a stored capture, by the id of its result. It is read like `capture.file`. */
   'result.file': v.strictObject({ id: v.string(), from: index }),
   /** Breaks a node while a canary writes. The run's `drill` has the result. */
   'lab.drill': v.strictObject({ lab: v.string(), ...drillInput }),
@@ -24,7 +24,7 @@ export const trialCalls = {
   'drill.repair': runId,
   /** The experiments that are part of Quorate. With `lab`, only those that fit it. */
   'experiment.list': v.strictObject({ lab: v.optional(v.string()) }),
-  /** What an experiment would do in a lab, or its mistakes. Changes nothing. */
+  /** What an experiment would do in a lab, or its validation errors. Changes nothing. */
   'experiment.preview': v.strictObject({ lab: v.string(), source: experimentSource }),
   /**
    * Runs a schedule of faults while a client on every node writes. The run's `experiment` has the result. `force`: its
@@ -37,15 +37,15 @@ export const trialCalls = {
   }),
   /** The whole report of an experiment of the topic `experiments`. */
   'experiment.report': v.strictObject({ id: v.string() }),
-  /** What is kept of an entry of the topic `results`, apart from its figures. Null if nothing is. */
+  /** The stored details of an entry of the topic `results`, apart from its figures. Null if there are none. */
   'result.report': v.strictObject({ kind: resultKind, id: v.pipe(v.string(), v.maxLength(200)) }),
   /** What `lab.prove` would do, or why it would be refused. Changes nothing. */
   'proof.preview': v.strictObject({ lab: v.string(), nodes: proofInput.nodes, force: proofInput.force }),
-  /** Kills one node after the other while a client writes, and puts the lab back. The run's `proof` has the result. */
+  /** Kills one node after the other while a client writes, and restores the lab. The run's `proof` has the result. */
   'lab.prove': v.strictObject({ lab: v.string(), ...proofInput }),
-  /** Switches Keep writing on. It goes on without its caller; the topic `writing` has its counts. */
+  /** Switches Keep writing on. It continues without its caller; the topic `writing` has its counts. */
   'writing.start': labName,
-  /** Returns when its rows are removed, or the topic says why they are not. */
+  /** Switches Keep writing off. Returns when its rows are removed, or the topic says why they are not. */
   'writing.stop': labName,
 } as const;
 

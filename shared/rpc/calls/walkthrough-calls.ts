@@ -17,14 +17,14 @@ export const walkthroughCalls = {
     ...walkthroughName,
     lab: v.optional(v.string()),
     confirmed: v.optional(v.boolean()),
-    /** The user has also agreed to its rights over the host. */
+    /** The user has also agreed to the privileges that its labs have over the host. */
     hostRights: v.optional(v.boolean()),
   }),
   /** Shows another step. Changes nothing in the lab. */
   'walkthrough.show': walkthroughStep,
   /**
    * Puts the lab into the state in which a step begins, and shows that step. Later changes are lost. Returns when it is
-   * done, and goes on without its caller.
+   * done, but continues if its caller disconnects.
    */
   'walkthrough.jump': walkthroughStep,
   /**
@@ -32,7 +32,7 @@ export const walkthroughCalls = {
    * Returns when it is done.
    */
   'walkthrough.solve': labName,
-  /** Stops `walkthrough.solve`, which also goes on without its caller. */
+  /** Stops `walkthrough.solve`, which also continues if its caller disconnects. */
   'walkthrough.stop': labName,
   /** The text of a command with its saved values, to be typed into a terminal of `node`. It can contain secrets. */
   'walkthrough.fill': walkthroughCommand,
@@ -48,7 +48,7 @@ export const walkthroughCalls = {
   /** Ends the walkthrough of a lab. The lab and the progress are kept. */
   'walkthrough.leave': labName,
   /**
-   * Keeps a copy of a walkthrough whose path is not known, because a browser does not tell it. The copy replaces an
+   * Stores a copy of a walkthrough whose path is not known, because a browser does not reveal it. The copy replaces an
    * earlier one of a file with the same name. Returns the name for other calls.
    */
   'walkthrough.keepFile': v.strictObject({
@@ -57,7 +57,7 @@ export const walkthroughCalls = {
   }),
   /** Begins to record what is typed and done in a lab, as the draft of a walkthrough. */
   'walkthrough.record': labName,
-  /** Ends the recording. The draft is also kept as a file, which can be started as a walkthrough. */
+  /** Ends the recording. The draft is also stored as a file, which can be started as a walkthrough. */
   'walkthrough.endRecording': labName,
 } as const;
 
