@@ -1,6 +1,9 @@
 import { connect } from 'node:net';
 
-/** Whether something accepts connections on a socket. Its file can exist earlier, and outlive its process. */
+/**
+ * Whether a process accepts connections on a Unix socket. The socket's file proves nothing: it can exist before the
+ * process listens, and outlive it.
+ */
 export function accepts(socketPath: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(socketPath);

@@ -3,7 +3,7 @@ import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 /**
  * Collects the errors of checks that do not depend on each other, so that a form can mark all invalid values at once:
  * ```ts
- * const errors = new AllErrors();
+ * const errors = new ErrorCollector();
  * const request = { nodes: errors.of(() => readNodes(input), 0), memory: errors.of(() => readMemory(input), 0) };
  * errors.end();
  * ```
@@ -11,7 +11,10 @@ import { LabError, toWireError, type WireError } from '../../shared/errors.ts';
 export class AllErrors {
   #error: LabError | null = null;
 
-  /** Runs a check. If it fails, returns `fallback`, which nobody uses because {@link end} throws. */
+  /**
+   * Runs a check, and returns its value. If it fails, collects the error and returns `fallback`, which is never used
+   * because {@link end} throws.
+   */
   of<T>(check: () => T, fallback: T): T {
     try {
       return check();
@@ -26,40 +29,40 @@ export class AllErrors {
     this.#error = this.#error === null ? error : joinErrors(this.#error, error);
   }
 
-  /** The errors up to now. */
+  /** The errors collected so far. */
   get all(): readonly WireError[] {
     return this.#error === null ? [] : allOf(this.#error);
   }
 
-  /** @throws LabError the first error, with the other ones in `others` */
+  /** Throws if any check has failed. @throws LabError the first error, with the other ones in `others` */
   end(): void {
     if (this.#error !== null) throw this.#error;
   }
 }
 
-/** An error with those in its `others`, as a flat list. */
+/** Returns an error and those in its `others` as a flat list. */
 export function allOf(error: LabError): readonly [WireError, ...WireError[]] {
   const { others = [], ...first } = toWireError(error);
   return [first, ...others];
 }
 
 /**
- * The first error, with those of the second in `others`. Keeps only the first error of each field, except within a
- * text.
+ * Returns the first error, with those of the second added to its `others`. Only the first error of each field is
+ * retained, except for errors with a position in a text.
  */
 export function joinErrors(first: LabError, second: LabError): LabError {
   const [wire, ...others] = allOf(first);
-  const placeOf = ({ field, at, message }: WireError) =>
+  const getLocationKey = ({ field, at, message }: WireError) =>
     at === undefined ? field : `${field} ${at.line}:${at.column} ${message}`;
-  const known = new Set([wire, ...others].map(placeOf));
-  const added = allOf(second).filter((error) => !known.has(placeOf(error)));
+  const known = new Set([wire, ...others].map(getLocationKey));
+  const added = allOf(second).filter((error) => !known.has(getLocationKey(error)));
   if (added.length === 0) return first;
   return new LabError(first.code, first.message, { ...wire, cause: first, others: [...others, ...added] });
 }
 
 /**
- * Runs a check that needs an engine. If it fails, also runs one that does not: without an engine, the first cannot
- * report invalid values.
+ * Runs a validation that needs an engine. If it fails, also runs one that does not, so that invalid values are reported
+ * even when the engine is unreachable.
  * @throws LabError 'input/*' with all invalid values, or the error of the engine
  */
 export async function fullCheck<T>(withEngine: () => Promise<T>, withoutEngine: () => unknown): Promise<T> {

@@ -4,7 +4,9 @@ import { join } from 'node:path';
 import { LabError } from '../../shared/errors.ts';
 import { packTar, type TarFile } from './tar.ts';
 
-/** A build context from `resources/images/<name>/`, its files sorted by path. */
+/**
+ * The Docker build context of one of Quorate's images, from `resources/images/<name>/`, with its files sorted by path.
+ */
 export interface BuildContext {
   readonly files: readonly TarFile[];
   /**
@@ -53,7 +55,7 @@ export async function readContext(folder: string, name: string): Promise<BuildCo
   return { files: sortByPath([...files, ...shared.flat()]), parent: parent === 'base' ? `base:${suite}` : parent };
 }
 
-/** First 8 hexadecimal digits of the SHA-256 of the context and the parent's tag. */
+/** Returns the first 8 hexadecimal digits of the SHA-256 of the context and the parent's tag. */
 export function hashContext(context: BuildContext, parentTag: string): string {
   const hash = createHash('sha256').update(`${parentTag}\n`);
   for (const { path, content, mode } of context.files) {
@@ -68,10 +70,10 @@ export function packContext(context: BuildContext, parentTag: string): Promise<B
     context.files.map((file) => {
       if (file.path !== 'Dockerfile') return file;
       const text = Buffer.from(file.content).toString();
-      const named = text.replace(parentLine, (_line, word: string) =>
+      const withParent = text.replace(parentLine, (_line, word: string) =>
         word.toUpperCase() === 'FROM' ? `FROM ${parentTag}` : `ARG PARENT=${parentTag}`,
       );
-      return { ...file, content: Buffer.from(named) };
+      return { ...file, content: Buffer.from(withParent) };
     }),
   );
 }
@@ -79,9 +81,9 @@ export function packContext(context: BuildContext, parentTag: string): Promise<B
 async function readFiles(root: string, folder: string): Promise<readonly TarFile[]> {
   const entries = await readdir(join(root, folder), { withFileTypes: true });
   const visible = entries.filter((entry) => !entry.name.startsWith('.'));
-  const kept = folder === '' ? visible.filter(({ name }) => name !== 'src' && name !== 'README.md') : visible;
+  const included = folder === '' ? visible.filter(({ name }) => name !== 'src' && name !== 'README.md') : visible;
   const files = await Promise.all(
-    kept.map(async (entry): Promise<readonly TarFile[]> => {
+    included.map(async (entry): Promise<readonly TarFile[]> => {
       const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
       if (entry.isDirectory()) return readFiles(root, path);
       if (!entry.isFile()) return [];

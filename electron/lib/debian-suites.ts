@@ -4,7 +4,7 @@ const suites = ['trixie', 'bookworm'] as const;
 /** A release of Debian, `trixie` (13) or `bookworm` (12). */
 export type Suite = (typeof suites)[number];
 
-/** The suite with that name, or null if it is not one of those above. */
+/** Returns the Debian release with this name, or null if node images do not support it. */
 export function suiteOf(name: string): Suite | null {
   return suites.find((suite) => suite === name) ?? null;
 }

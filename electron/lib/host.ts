@@ -2,16 +2,16 @@ import { homedir, userInfo } from 'node:os';
 import { access, constants } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 
-/** What the search for an engine depends on. Tests pass their own. */
+/** The facts about the user's computer on which the search for an engine depends. Tests pass their own. */
 export interface Host {
   readonly platform: NodeJS.Platform;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly home: string;
-  /** -1 on Windows, which has no user ids. */
+  /** The user id; -1 on Windows, which has none. */
   readonly uid: number;
 }
 
-/** The host that this process runs on. */
+/** Returns the host that this process runs on. */
 export function thisHost(): Host {
   return { platform: process.platform, env: process.env, home: homedir(), uid: userInfo().uid };
 }
@@ -19,7 +19,7 @@ export function thisHost(): Host {
 /** Whether a program is on the PATH. */
 export async function hasProgram(host: Host, name: string): Promise<boolean> {
   const folders = (host.env['PATH'] ?? '').split(delimiter).filter((folder) => folder !== '');
-  const found = await Promise.all(
+  const isExecutable = await Promise.all(
     folders.map((folder) =>
       access(join(folder, name), constants.X_OK).then(
         () => true,
@@ -27,5 +27,5 @@ export async function hasProgram(host: Host, name: string): Promise<boolean> {
       ),
     ),
   );
-  return found.includes(true);
+  return isExecutable.includes(true);
 }

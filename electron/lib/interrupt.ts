@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 
 /**
- * Fires at the first Ctrl-C, SIGTERM or SIGHUP, so that the process can clean up. The second one ends the process
- * immediately. Labs then stay as they are, and can be finished or destroyed later.
+ * Returns a signal that aborts at the first Ctrl-C, SIGTERM or SIGHUP, so that the process can clean up. A second one
+ * exits the process immediately. Labs then stay as they are, and can be finished or destroyed later.
  */
 export function interruptSignal(): AbortSignal {
   const controller = new AbortController();

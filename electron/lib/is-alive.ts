@@ -1,7 +1,10 @@
 import { hostname, uptime } from 'node:os';
 import { statOf } from './process-stat.ts';
 
-/** Whether a process of this machine runs. One that has ended does not, even if its parent has not collected it yet. */
+/**
+ * Whether a process of this machine is running. A zombie, which has exited but was not yet reaped by its parent, is
+ * not.
+ */
 export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
@@ -11,22 +14,22 @@ export function isAlive(pid: number): boolean {
   return statOf(pid)?.state !== 'Z';
 }
 
-/** The process that has begun a piece of work, for a record that outlives it. */
+/** Identifies the process that began a piece of work, in a stored record that outlives it. */
 export interface Owner {
   readonly host: string;
   readonly pid: number;
-  /** When it began that work, in ms since 1970. */
+  /** When the process began that work, in milliseconds since 1970. */
   readonly at: number;
 }
 
-/** For the record of work that this process begins now. */
+/** Identifies this process as the owner of work that begins at this moment. */
 export const thisProcess = (): Owner => ({ host: hostname(), pid: process.pid, at: Date.now() });
 
 /**
- * Whether that process still runs on this machine. Its number can belong to a later one, e.g. after a restart of the
- * machine.
+ * Whether the owner of a record is still running on this machine. Its PID can have been reused, so work that began
+ * before the machine started, or before this process if the PID is its own, does not count.
  */
 export function isRunning({ host, pid, at }: Owner): boolean {
-  const since = pid === process.pid ? process.uptime() : uptime();
-  return host === hostname() && at > Date.now() - since * 1000 && isAlive(pid);
+  const uptimeSeconds = pid === process.pid ? process.uptime() : uptime();
+  return host === hostname() && at > Date.now() - uptimeSeconds * 1000 && isAlive(pid);
 }

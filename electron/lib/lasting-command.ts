@@ -1,7 +1,7 @@
 /**
- * The command that runs a program which outlives this process, with this Node or Electron. The files of an AppImage go
- * away with the process that has mounted it, so there the program gets a mount of its own. `--no-sandbox` keeps AppRun
- * from adding that option, and takes the place of the program in `process.argv`.
+ * Returns the argv that runs a script with this Node or Electron, such that it can outlive this process. The files of
+ * an AppImage disappear with the process that mounted it, so there the AppImage is started again and gets its own
+ * mount. `--no-sandbox` keeps AppRun from adding that option, and takes the place of the script in `process.argv`.
  */
 export function lastingCommand(program: string, env: Readonly<Record<string, string | undefined>>): readonly string[] {
   const { APPIMAGE: file, APPDIR: mount } = env;

@@ -10,11 +10,11 @@ export const nodeTimers: Timers = {
 };
 
 /**
- * Milliseconds until the next multiple of a pace. Waking up costs more than a small question, so sources that ask often
- * do it together.
+ * Returns the time until the next wall-clock multiple of an interval. Sources that poll often use it to wake up
+ * together, because waking the process costs more than a small query.
  */
-export function untilBeat(pace: number): number {
-  const left = pace - (Date.now() % pace);
-  // A timer can fire just before its beat.
-  return left < pace / 10 ? left + pace : left;
+export function untilBeat(intervalMs: number): number {
+  const remainingMs = intervalMs - (Date.now() % intervalMs);
+  // A timer can fire just before its tick. Skip to the next tick then, so that it does not fire twice.
+  return remainingMs < intervalMs / 10 ? remainingMs + intervalMs : remainingMs;
 }

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
 
-/** Unit tests run this file in `electron/lib/`. Everything else runs it as a part of a bundle in `dist/`. */
+/** Unit tests run this file in `electron/lib/`. Everywhere else it is part of a bundle in `dist/`. */
 const runsFromSource = basename(import.meta.dirname) === 'lib';
 
 /** The absolute path of the folder that contains `package.json`. */

@@ -3,17 +3,17 @@ import { join } from 'node:path';
 import { isAlive } from './is-alive.ts';
 
 /**
- * Creates a folder named after this process, `<place>/<prefix><pid>-XXXXXX`. First calls `remove` for the folders of
- * processes that no longer run, to clean up after a process that was killed.
+ * Creates a temporary folder named after this process, `<parent>/<prefix><pid>-XXXXXX`. First calls `remove` for the
+ * folders of processes that are not running, to clean up after those that were killed.
  */
 export async function makeProcessFolder(
-  place: string,
+  parent: string,
   prefix: string,
   remove: (folder: string) => Promise<void>,
 ): Promise<string> {
-  for (const name of await readdir(place)) {
-    const owner = name.startsWith(prefix) ? /^(\d+)-/.exec(name.slice(prefix.length))?.[1] : undefined;
-    if (owner !== undefined && !isAlive(Number(owner))) await remove(join(place, name));
+  for (const name of await readdir(parent)) {
+    const ownerPid = name.startsWith(prefix) ? /^(\d+)-/.exec(name.slice(prefix.length))?.[1] : undefined;
+    if (ownerPid !== undefined && !isAlive(Number(ownerPid))) await remove(join(parent, name));
   }
-  return mkdtemp(join(place, `${prefix}${process.pid}-`));
+  return mkdtemp(join(parent, `${prefix}${process.pid}-`));
 }

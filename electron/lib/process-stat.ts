@@ -2,20 +2,20 @@ import { readFileSync } from 'node:fs';
 
 /** Some fields of `/proc/PID/stat`, see proc_pid_stat(5). */
 export interface ProcessStat {
-  /** Its first 15 bytes. */
+  /** The first 15 bytes of the process's name. */
   readonly name: string;
-  /** E.g. `T` if it is stopped, and `Z` if it has ended but its parent has not collected it. */
+  /** The state, e.g. `T` if the process is stopped, and `Z` if it has exited but its parent has not reaped it. */
   readonly state: string;
   readonly group: number;
-  /** The group that has its terminal; -1 without a terminal. */
+  /** The foreground process group of its terminal; -1 without a terminal. */
   readonly foregroundGroup: number;
-  /** Processor time in hundredths of a second. */
+  /** The processor time used, in hundredths of a second. */
   readonly ticks: number;
-  /** Pages in memory. */
+  /** The resident set size, in pages. */
   readonly pages: number;
 }
 
-/** Null for any other text. */
+/** Parses the content of `/proc/PID/stat`. Returns null for any other text. */
 export function parseStat(text: string): ProcessStat | null {
   // The name can contain spaces and parentheses.
   const [, name, state, rest] = /^\d+ \((.*)\) (\S) ([^)]*)$/s.exec(text) ?? [];
@@ -26,8 +26,8 @@ export function parseStat(text: string): ProcessStat | null {
 }
 
 /**
- * Of a process of this machine. Null if it is gone, or if there is no such file: only Linux has it, and not in every
- * chroot.
+ * Reads the statistics of a process of this machine. Null if it is gone, or if there is no `/proc`: only Linux has it,
+ * and not in every chroot.
  */
 export function statOf(pid: number | 'self'): ProcessStat | null {
   try {

@@ -1,6 +1,6 @@
 /**
- * Work that several callers can share, e.g. the build of an image. It starts with the first caller and is aborted when
- * all callers have been aborted. Each caller gets the lines printed after it joined.
+ * Deduplicates concurrent work by key, e.g. the build of an image. The work starts with the first caller, and is
+ * aborted when all callers have been aborted. Each caller receives the output lines printed after it joined.
  */
 export class SharedWork<T> {
   private readonly running = new Map<string, Running<T>>();
@@ -14,7 +14,7 @@ export class SharedWork<T> {
   ): Promise<T> {
     signal.throwIfAborted();
     const running = this.running.get(key) ?? this.begin(key, work);
-    // A new function for each caller, since two may pass the same one.
+    // Wrap the callback, so that the set has one entry for each caller even if two pass the same function.
     const listener = (line: string) => onLine(line);
     running.listeners.add(listener);
     let onAbort: (() => void) | undefined;
@@ -30,7 +30,7 @@ export class SharedWork<T> {
       if (running.listeners.size === 0 && this.running.get(key) === running) {
         this.running.delete(key);
         running.abort.abort();
-        // Wait for its cleanup, so that nothing is left behind when the caller sees the cancellation.
+        // Wait for the work's cleanup, so that nothing is left behind when the caller sees the cancellation.
         await running.result.then(ignore, ignore);
       }
     }
@@ -59,5 +59,5 @@ interface Running<T> {
 }
 
 function ignore(): void {
-  // The callers have already got this error.
+  // The callers have already received this error.
 }

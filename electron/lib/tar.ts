@@ -5,7 +5,7 @@ import { keepEnd, tooLarge, wholeFileLimit, type FileEnd } from './file-end.ts';
 
 /** A file in an archive. */
 export interface TarFile {
-  /** Relative, with forward slashes. */
+  /** The relative path, with forward slashes. */
   readonly path: string;
   readonly content: Uint8Array;
   /** Permission bits, e.g. 0o644. */
@@ -24,57 +24,67 @@ export function packTar(files: readonly TarFile[]): Promise<Buffer> {
   return buffer(archive);
 }
 
-/** A tar, whole or as it arrives. */
+/** A tar archive, in memory or as a stream. */
 type Archive = Buffer | NodeJS.ReadableStream;
 
-/** An entry has to be read or resumed before the next one comes. The archive is closed when the loop is left. */
-function entriesOf(archive: Archive): Extract {
+/**
+ * Returns the entries of an archive for iteration. An entry has to be read or resumed before the next one comes. The
+ * archive is closed when the loop is left.
+ */
+function openEntries(archive: Archive): Extract {
   const entries = extract();
-  // The loop over the entries gets the error.
+  // Errors are ignored here, because the loop over the entries receives them.
   pipeline(Buffer.isBuffer(archive) ? Readable.from(archive) : archive, entries, () => undefined);
   return entries;
 }
 
-/** The last `most` bytes of the first regular file of a tar, or null if there is none. */
-export async function firstTarFile(archive: Archive, most: number): Promise<FileEnd | null> {
-  let found: FileEnd | null = null;
-  for await (const entry of entriesOf(archive)) {
-    if (entry.header.type === 'file' && found === null) found = await keepEnd(entry, most);
+/** Returns the last `maxBytes` of the first regular file in a tar, or null if there is none. */
+export async function firstTarFile(archive: Archive, maxBytes: number): Promise<FileEnd | null> {
+  let firstFile: FileEnd | null = null;
+  for await (const entry of openEntries(archive)) {
+    if (entry.header.type === 'file' && firstFile === null) firstFile = await keepEnd(entry, maxBytes);
     else entry.resume();
   }
-  return found;
+  return firstFile;
 }
 
-/** Visits what is directly in the folder with which a tar begins. @returns false if it begins with something else */
-async function eachInFolder(archive: Archive, visit: (name: string, entry: Entry) => unknown): Promise<boolean> {
+/**
+ * Visits the direct children of the folder that is a tar's first entry.
+ * @returns false if the first entry is not a folder
+ */
+async function visitFolderEntries(archive: Archive, visit: (name: string, entry: Entry) => unknown): Promise<boolean> {
   let folder: string | null = null;
-  for await (const entry of entriesOf(archive)) {
+  for await (const entry of openEntries(archive)) {
     const { name, type } = entry.header;
     if (folder === null && type !== 'directory') return false;
     folder ??= name.replace(/\/?$/, '/');
-    const own = name.slice(folder.length).replace(/\/$/, '');
-    if (own !== '' && !own.includes('/')) await visit(own, entry);
+    const relativeName = name.slice(folder.length).replace(/\/$/, '');
+    if (relativeName !== '' && !relativeName.includes('/')) await visit(relativeName, entry);
     entry.resume();
   }
   return true;
 }
 
 /**
- * The regular files directly in the folder with which a tar begins, by name. Null if it begins with something else.
+ * Reads the regular files directly in the folder that is a tar's first entry, by name. Null if the first entry is not a
+ * folder.
  * @throws LabError 'source/unreadable' if a file is too large to be loaded
  */
 export async function tarFolder(archive: Archive): Promise<ReadonlyMap<string, Uint8Array> | null> {
   const files = new Map<string, Uint8Array>();
-  const isFolder = await eachInFolder(archive, async (own, entry) => {
+  const isFolder = await visitFolderEntries(archive, async (relativeName, entry) => {
     const { name, type, size = 0 } = entry.header;
     if (size > wholeFileLimit) throw tooLarge(name);
-    if (type === 'file') files.set(own, await buffer(entry));
+    if (type === 'file') files.set(relativeName, await buffer(entry));
   });
   return isFolder ? files : null;
 }
 
-/** The names of all that is directly in that folder, whatever its size. */
+/**
+ * Lists the names of the direct children of the folder that is a tar's first entry, whatever their size. Null if the
+ * first entry is not a folder.
+ */
 export async function tarNames(archive: Archive): Promise<readonly string[] | null> {
   const names: string[] = [];
-  return (await eachInFolder(archive, (name) => names.push(name))) ? names : null;
+  return (await visitFolderEntries(archive, (name) => names.push(name))) ? names : null;
 }

@@ -1,12 +1,12 @@
 import { LabError } from '../../shared/errors.ts';
 
-/** The error for the name of a lab that does not exist. */
+/** Creates the error for a lab that does not exist. */
 export function unknownLab(lab: string): LabError {
   const fix = 'Home lists the labs, and so does `quorate list`.';
   return new LabError('input/unknown', `There is no lab "${lab}".`, { field: 'lab', fix });
 }
 
-/** The error for the name of a node that is not among those of its lab. */
+/** Creates the error for a node that its lab does not have. It lists the nodes that exist. */
 export function unknownNode(lab: string, name: string, nodes: readonly { readonly node: string }[]): LabError {
   const fix = `It has ${nodes.map(({ node }) => node).join(', ') || 'no nodes'}.`;
   return new LabError('input/unknown', `${lab} has no node "${name}".`, { field: 'node', fix });

@@ -2,8 +2,8 @@ import { join } from 'node:path';
 import type { Host } from './host.ts';
 
 /**
- * The folder for what Quorate stores about this user outside the engines. On Linux it is `$XDG_STATE_HOME/quorate`, the
- * place for histories in the XDG base directory specification.
+ * Returns the folder for what Quorate stores about this user outside the engines. On Linux it is
+ * `$XDG_STATE_HOME/quorate`, the place for histories in the XDG base directory specification.
  */
 export function stateFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
   const state = env['XDG_STATE_HOME'] ?? '';
@@ -13,7 +13,7 @@ export function stateFolder({ platform, env, home }: Pick<Host, 'platform' | 'en
   return join(home, '.local', 'state', 'quorate');
 }
 
-/** The cache folder, for files that can be recreated. */
+/** Returns the user's cache folder, for files that can be recreated. */
 export function cacheFolder({ platform, env, home }: Pick<Host, 'platform' | 'env' | 'home'>): string {
   const cache = env['XDG_CACHE_HOME'] ?? '';
   if (cache !== '') return join(cache, 'quorate');

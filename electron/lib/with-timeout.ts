@@ -1,7 +1,7 @@
 import { LabError } from '../../shared/errors.ts';
 
 export interface TimeoutOptions {
-  /** Ends the wait with LabError 'cancelled'. */
+  /** Aborting it rejects the wait with LabError 'cancelled'. */
   readonly signal?: AbortSignal;
   /** With `false`, the timer does not keep this process running. */
   readonly ref?: boolean;
@@ -9,7 +9,7 @@ export interface TimeoutOptions {
 
 const timedOut = Symbol('timed out');
 
-/** Waits for a promise, but resolves with `fallback` after the time limit. The work itself is not stopped. */
+/** Waits for a promise, but resolves with `fallback` after the timeout. The work itself is not stopped. */
 export function withFallback<T, const F>(
   work: Promise<T>,
   timeoutMs: number,
@@ -32,7 +32,7 @@ export function withFallback<T, const F>(
 }
 
 /**
- * Waits for a promise, but rejects with the result of `onTimeout` after the time limit. The work itself is not stopped.
+ * Waits for a promise, but rejects with the result of `onTimeout` after the timeout. The work itself is not stopped.
  */
 export async function withTimeout<T>(
   work: Promise<T>,

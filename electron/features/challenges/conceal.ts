@@ -8,26 +8,27 @@ import { isNumbered } from '../../../shared/model/role-words.ts';
 import { resolveNode } from '../../../shared/verdict/roles.ts';
 
 /**
- * The handlers for the app and the command line. They give away no trouble of a challenge, and keep its record in step
- * with its lab.
+ * Wraps the RPC handlers for the app and the command line, so that they do not reveal the trouble of a running
+ * challenge: views are stripped, and calls that would show the headline are refused. The wrappers also keep the
+ * challenge's record in step with its lab.
  */
-export function concealing(open: Handlers, challenges: Challenges): Handlers {
+export function concealing(handlers: Handlers, challenges: Challenges): Handlers {
   return {
-    ...open,
-    calls: { ...open.calls, ...concealingCalls(open.calls, challenges) },
-    topics: { ...open.topics, ...concealingTopics(open.topics, challenges) },
+    ...handlers,
+    calls: { ...handlers.calls, ...concealingCalls(handlers.calls, challenges) },
+    topics: { ...handlers.topics, ...concealingTopics(handlers.topics, challenges) },
   };
 }
 
-const reportIn = (challenges: Challenges, lab: string): string => challenges.of(lab)?.report ?? '';
+const getChallengeReport = (challenges: Challenges, lab: string): string => challenges.of(lab)?.report ?? '';
 
-const shown = (challenges: Challenges, view: LabView): LabView =>
-  challenges.conceals(view.name) ? concealedView(view, reportIn(challenges, view.name)) : view;
+const concealIfNeeded = (challenges: Challenges, view: LabView): LabView =>
+  challenges.conceals(view.name) ? concealedView(view, getChallengeReport(challenges, view.name)) : view;
 
 function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Partial<Handlers['calls']> {
   type Call<I, O> = (input: I, signal: AbortSignal) => Promise<O>;
-  /** For what would print the verdict, or take the data of the challenge for its own rows. */
-  const refused =
+  /** Wraps a call that would show the headline, or mistake the challenge's data for its own test rows. */
+  const refuseWhileConcealed =
     <I extends { readonly lab?: string | undefined }, O>(call: Call<I, O>): Call<I, O> =>
     async (input, signal) => {
       const { lab } = input;
@@ -37,18 +38,18 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
         fix: `Solve it first, or give up in its pane or with \`quorate challenge give-up ${lab}\`.`,
       });
     };
-  /** For what deletes a node with the history of its shell. */
-  const afterTyped =
+  /** Wraps a call that deletes a node, so that the history of its shell is stored first. */
+  const afterStoringCommands =
     <I extends { readonly lab: string }, O>(call: Call<I, O>): Call<I, O> =>
     async (input, signal) => {
       await challenges.keepTyped(input.lab);
       return call(input, signal);
     };
   return {
-    'lab.inspect': async (input, signal) => shown(challenges, await calls['lab.inspect'](input, signal)),
+    'lab.inspect': async (input, signal) => concealIfNeeded(challenges, await calls['lab.inspect'](input, signal)),
     'lab.past': async (input, signal) => {
       const past = await calls['lab.past'](input, signal);
-      return { ...past, view: past.view && shown(challenges, past.view) };
+      return { ...past, view: past.view && concealIfNeeded(challenges, past.view) };
     },
     'lab.possibleActions': async (input, signal) => {
       if (!challenges.conceals(input.lab)) return calls['lab.possibleActions'](input, signal);
@@ -57,31 +58,31 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
     },
     'node.resolve': async (input, signal) => {
       if (!challenges.conceals(input.lab) || input.words.every(isNumbered)) return calls['node.resolve'](input, signal);
-      const view = shown(
+      const view = concealIfNeeded(
         challenges,
         await calls['lab.inspect']({ lab: input.lab, usage: false, warnings: false }, signal),
       );
       return input.words.map((word) => (isNumbered(word) ? { node: word, says: null } : resolveNode(view, word)));
     },
-    'lab.drill': refused(calls['lab.drill']),
-    'lab.prove': refused(calls['lab.prove']),
-    'proof.preview': refused(calls['proof.preview']),
-    'lab.experiment': refused(calls['lab.experiment']),
-    'experiment.preview': refused(calls['experiment.preview']),
-    'writing.start': refused(calls['writing.start']),
-    'walkthrough.start': refused(calls['walkthrough.start']),
-    'walkthrough.record': refused(calls['walkthrough.record']),
-    'member.remove': afterTyped(calls['member.remove']),
-    'member.replace': afterTyped(calls['member.replace']),
-    'snapshot.restore': afterTyped(calls['snapshot.restore']),
-    'lab.destroy': afterTyped(async (input, signal) => {
+    'lab.drill': refuseWhileConcealed(calls['lab.drill']),
+    'lab.prove': refuseWhileConcealed(calls['lab.prove']),
+    'proof.preview': refuseWhileConcealed(calls['proof.preview']),
+    'lab.experiment': refuseWhileConcealed(calls['lab.experiment']),
+    'experiment.preview': refuseWhileConcealed(calls['experiment.preview']),
+    'writing.start': refuseWhileConcealed(calls['writing.start']),
+    'walkthrough.start': refuseWhileConcealed(calls['walkthrough.start']),
+    'walkthrough.record': refuseWhileConcealed(calls['walkthrough.record']),
+    'member.remove': afterStoringCommands(calls['member.remove']),
+    'member.replace': afterStoringCommands(calls['member.replace']),
+    'snapshot.restore': afterStoringCommands(calls['snapshot.restore']),
+    'lab.destroy': afterStoringCommands(async (input, signal) => {
       const started = await calls['lab.destroy'](input, signal);
       await challenges.leaveOrReport(input.lab);
       return started;
     }),
     'lab.deploy': async (input, signal) => {
       const started = await calls['lab.deploy'](input, signal);
-      // That of an earlier lab with this name, which was removed without Quorate.
+      // Forget the challenge of an earlier lab with this name, which was removed without Quorate.
       await challenges.leaveOrReport(started.lab);
       return started;
     },
@@ -89,8 +90,8 @@ function concealingCalls(calls: Handlers['calls'], challenges: Challenges): Part
 }
 
 function concealingTopics(topics: Handlers['topics'], challenges: Challenges): Partial<Handlers['topics']> {
-  /** Subscribes again whenever the lab is hidden or shown. */
-  const switched = (lab: string, subscribe: (isConcealed: boolean) => () => void) => {
+  /** Subscribes again whenever the lab becomes concealed or is revealed. */
+  const resubscribeOnChange = (lab: string, subscribe: (isConcealed: boolean) => () => void) => {
     let isConcealed = challenges.conceals(lab);
     let stop = subscribe(isConcealed);
     const unwatch = challenges.onChange(() => {
@@ -104,34 +105,36 @@ function concealingTopics(topics: Handlers['topics'], challenges: Challenges): P
       stop();
     };
   };
-  const only = (send: () => void) => {
+  const sendOnce = (send: () => void) => {
     send();
     return () => undefined;
   };
-  const listed = (lab: LabSummary) =>
-    challenges.conceals(lab.name) ? concealedSummary(lab, reportIn(challenges, lab.name)) : lab;
-  const stages = ({ lab, kind }: RunView) => kind === 'action' && challenges.of(lab)?.state === 'starting';
+  const concealSummaryIfNeeded = (lab: LabSummary) =>
+    challenges.conceals(lab.name) ? concealedSummary(lab, getChallengeReport(challenges, lab.name)) : lab;
+  const isStagingRun = ({ lab, kind }: RunView) => kind === 'action' && challenges.of(lab)?.state === 'starting';
   return {
     lab: (input, push, end) =>
-      switched(input.lab, () => topics.lab(input, (view) => push(shown(challenges, view)), end)),
+      resubscribeOnChange(input.lab, () => topics.lab(input, (view) => push(concealIfNeeded(challenges, view)), end)),
     labs: (input, push, end) => {
-      let last: readonly LabSummary[] | null = null;
-      const pass = () => last !== null && push(last.map(listed));
-      const onLabs = (all: readonly LabSummary[]) => {
-        last = all;
-        pass();
+      let latestLabs: readonly LabSummary[] | null = null;
+      const pushLabs = () => latestLabs !== null && push(latestLabs.map(concealSummaryIfNeeded));
+      const onLabs = (labs: readonly LabSummary[]) => {
+        latestLabs = labs;
+        pushLabs();
       };
-      const stops = [topics.labs(input, onLabs, end), challenges.onChange(pass)];
-      return () => stops.forEach((stop) => stop());
+      const unsubscribers = [topics.labs(input, onLabs, end), challenges.onChange(pushLabs)];
+      return () => unsubscribers.forEach((stop) => stop());
     },
     events: (input, push, end) =>
-      switched(input.lab, (isConcealed) => (isConcealed ? only(() => push([])) : topics.events(input, push, end))),
+      resubscribeOnChange(input.lab, (isConcealed) =>
+        isConcealed ? sendOnce(() => push([])) : topics.events(input, push, end),
+      ),
     history: (input, push, end) => {
       const error = { code: 'input/invalid', message: 'A challenge hides the command history.' } as const;
-      return switched(input.lab, (isConcealed) =>
-        isConcealed ? only(() => push({ entries: [], error })) : topics.history(input, push, end),
+      return resubscribeOnChange(input.lab, (isConcealed) =>
+        isConcealed ? sendOnce(() => push({ entries: [], error })) : topics.history(input, push, end),
       );
     },
-    runs: (input, push, end) => topics.runs(input, (runs) => push(runs.filter((run) => !stages(run))), end),
+    runs: (input, push, end) => topics.runs(input, (runs) => push(runs.filter((run) => !isStagingRun(run))), end),
   };
 }

@@ -2,15 +2,18 @@ import type { LabSummary, LabView } from '../../../shared/model/lab.ts';
 import type { Warning } from '../../../shared/model/warning.ts';
 import type { Observed } from '../../../shared/model/observed.ts';
 
-const unknown: Observed = { source: 'hidden by a challenge', observedAt: null, answers: false };
+const hiddenObservation: Observed = { source: 'hidden by a challenge', observedAt: null, answers: false };
 
-const warningOf = (lab: string, report: string): Warning => ({
+const buildChallengeWarning = (lab: string, report: string): Warning => ({
   code: 'challenge/running',
   message: `A challenge hides the warnings, repairs and roles of ${lab}.${report === '' ? '' : ` Its report: ${report}`}`,
   fix: `Go on in its pane or with \`quorate challenge check ${lab}\` and \`quorate challenge hint ${lab}\`.`,
 });
 
-/** What the engine knows of a lab. It names each key that stays, so that a new one is hidden. */
+/**
+ * Strips a lab's view down to what the engine knows, so that it does not reveal a challenge's trouble: no databases,
+ * roles or warnings. The keys that stay are listed explicitly, so that a new key is hidden by default.
+ */
 export function concealedView(view: LabView, report: string): LabView {
   const { name, request, recipeTitle, createdAt, runId, observed, networks, at, place, cli } = view;
   return {
@@ -27,7 +30,7 @@ export function concealedView(view: LabView, report: string): LabView {
     state: runId === null ? 'unknown' : 'forming',
     nodes: view.nodes.map((node) => {
       const {
-        name: short,
+        name: nodeName,
         id,
         state,
         since,
@@ -41,7 +44,7 @@ export function concealedView(view: LabView, report: string): LabView {
         auxiliary,
       } = node;
       return {
-        name: short,
+        name: nodeName,
         id,
         state,
         since,
@@ -54,19 +57,19 @@ export function concealedView(view: LabView, report: string): LabView {
         ...(host && { host }),
         ...(auxiliary && { auxiliary }),
         services: [],
-        answers: unknown,
+        answers: hiddenObservation,
       };
     }),
     tunnels: [],
     members: [],
     databases: [],
-    logical: { switches: [], routers: [], ports: [], chassis: [], nb: unknown, sb: unknown },
+    logical: { switches: [], routers: [], ports: [], chassis: [], nb: hiddenObservation, sb: hiddenObservation },
     entities: null,
-    warnings: [warningOf(name, report)],
+    warnings: [buildChallengeWarning(name, report)],
   };
 }
 
-/** The same for a lab in a list. */
+/** Strips a lab's summary in the list of labs, like {@link concealLabView}. */
 export function concealedSummary(lab: LabSummary, report: string): LabSummary {
   const { name, recipe, recipeTitle, createdAt, runId, owner, place } = lab;
   return {
@@ -79,14 +82,14 @@ export function concealedSummary(lab: LabSummary, report: string): LabSummary {
     ...(place && { place }),
     concealed: true,
     state: runId === null ? 'unknown' : 'forming',
-    nodes: lab.nodes.map(({ name: short, state, cut, auxiliary, host }) => ({
-      name: short,
+    nodes: lab.nodes.map(({ name: nodeName, state, cut, auxiliary, host }) => ({
+      name: nodeName,
       state,
       cut,
       ...(auxiliary && { auxiliary }),
       ...(host && { host }),
     })),
     databases: [],
-    warnings: [warningOf(name, report)],
+    warnings: [buildChallengeWarning(name, report)],
   };
 }

@@ -16,90 +16,104 @@ import { whyWeaker } from './standing.ts';
 type Actions = RecipeInfo['actions'];
 
 /**
- * The warnings of a lab that are about a trouble. A learner's own changes, such as a fourth voter, cause some that name
- * its nodes too.
+ * Returns the lab's warnings that are about a challenge's trouble. Two codes are left out, because a learner's own
+ * changes, such as a fourth voter, cause them for the same nodes.
  */
-export const warningsAbout = (view: LabView, { says }: Trouble, about: readonly string[]): readonly Warning[] =>
+export const warningsAbout = (view: LabView, { says }: Trouble, affectedNodes: readonly string[]): readonly Warning[] =>
   says === null
     ? []
-    : warningsSaying(view, says, about).filter(
+    : warningsSaying(view, says, affectedNodes).filter(
         ({ code }) => code !== 'database/even-voters' && code !== 'database/one-domain',
       );
 
-/** What is known of a trouble that was just staged, before any warning. */
+/**
+ * Builds a challenge's hints for a trouble that was just staged, from its definition alone, before any warning has
+ * appeared.
+ */
 export function unnoticed(view: LabView, trouble: Trouble, cast: Cast, actions: Actions): StagedTrouble {
   const { name, title, challenge } = trouble;
-  const about = nodesOf(trouble, cast);
-  const mend = (trouble.mend ?? []).flatMap((move) => commandsOf(view, move, cast, actions));
-  const nodes = about.length === 0 ? 'Write as a client does, and read the error.' : `Look at ${listed(about)}.`;
+  const affectedNodes = listAffectedNodes(trouble, cast);
+  const manualRepair = (trouble.mend ?? []).flatMap((step) => toUserCommands(view, step, cast, actions));
+  const defaultHint =
+    affectedNodes.length === 0 ? 'Write as a client does, and read the error.' : `Look at ${listed(affectedNodes)}.`;
   return {
-    cause: { name, title, warning: '', repair: mend },
-    about,
-    mend,
-    where: withValues(challenge?.look ?? nodes, cast.values),
+    cause: { name, title, warning: '', repair: manualRepair },
+    about: affectedNodes,
+    mend: manualRepair,
+    where: substituteVariables(challenge?.look ?? defaultHint, cast.values),
     line: 'Quorate saw no warning about this trouble. You may have repaired it already.',
-    repair: mend,
+    repair: manualRepair,
   };
 }
 
-/** Adds the hints that come from the warning of a trouble. Null while the lab shows none, or no repair. */
+/**
+ * Adds the hints that come from the trouble's warning: the log line, and the repair. Returns null while the lab shows
+ * no such warning, or no repair.
+ */
 export function diagnose(
   view: LabView,
   trouble: Trouble,
-  known: StagedTrouble,
+  staged: StagedTrouble,
   actions: Actions,
 ): StagedTrouble | null {
-  if (trouble.says === null || !isSaid(view, trouble.says, known.about)) return null;
-  const warnings = warningsAbout(view, trouble, known.about);
-  const repair = repairOf(view, warnings, known.mend, actions);
+  if (trouble.says === null || !isSaid(view, trouble.says, staged.about)) return null;
+  const warnings = warningsAbout(view, trouble, staged.about);
+  const repair = repairOf(view, warnings, staged.mend, actions);
   if (repair.length === 0) return null;
-  const { message = '', quote } = clearest(warnings) ?? {};
+  const { message = '', quote } = pickClearestWarning(warnings) ?? {};
   const log = quote?.log === undefined ? '' : ` Read the log ${quote.log.file} of ${quote.node}.`;
   return {
-    ...known,
-    cause: { ...known.cause, warning: message, repair },
-    where: trouble.challenge?.look == null ? `${known.where}${log}` : known.where,
-    line: lineOf(warnings),
+    ...staged,
+    cause: { ...staged.cause, warning: message, repair },
+    where: trouble.challenge?.look == null ? `${staged.where}${log}` : staged.where,
+    line: buildEvidenceLine(warnings),
     repair,
   };
 }
 
-const clearest = (warnings: readonly Warning[]): Warning | undefined =>
+const pickClearestWarning = (warnings: readonly Warning[]): Warning | undefined =>
   warnings.find(({ quote }) => quote !== undefined) ?? warnings[0];
 
-/** The error of a client is from another node than the broken one, so it needs the words of its warning. */
-function lineOf(warnings: readonly Warning[]): string {
-  const { message = '', quote } = clearest(warnings) ?? {};
+/**
+ * Returns the hint with the evidence: the quoted log line or error, or else the warnings' messages. A client's error
+ * comes from another node than the broken one, so it is preceded by its warning's message.
+ */
+function buildEvidenceLine(warnings: readonly Warning[]): string {
+  const { message = '', quote } = pickClearestWarning(warnings) ?? {};
   if (quote === undefined) return [...new Set(warnings.map((one) => one.message))].slice(0, 3).join(' ');
   return quote.log === undefined ? `${message} The error: ${quote.text}` : `${quoteSource(quote)}: ${quote.text}`;
 }
 
-/** The nodes that the warning of a trouble names. */
-const nodesOf = ({ says }: Trouble, cast: Cast): readonly string[] =>
+/** Returns the nodes that the trouble's warning is expected to name. */
+const listAffectedNodes = ({ says }: Trouble, cast: Cast): readonly string[] =>
   says?.about === undefined ? [] : cast.nodes(says.about);
 
-/** The commands that repair what these warnings are about. @param mend see `StagedTrouble.mend` */
+/** Returns the commands that repair what these warnings are about. @param manualRepair see `StagedTrouble.mend` */
 export function repairOf(
   view: LabView,
   warnings: readonly Warning[],
-  mend: readonly string[],
+  manualRepair: readonly string[],
   actions: Actions,
 ): readonly string[] {
-  const own = warnings.flatMap(({ remedies = [] }) => remedies.slice(0, 1));
-  const remedies = own.length > 0 || mend.length > 0 ? own : repairsOf(view, actions).slice(0, 1);
+  const warningRemedies = warnings.flatMap(({ remedies = [] }) => remedies.slice(0, 1));
+  const remedies =
+    warningRemedies.length > 0 || manualRepair.length > 0 ? warningRemedies : repairsOf(view, actions).slice(0, 1);
   const anyNode = view.nodes.find(({ state, auxiliary }) => state === 'running' && auxiliary === undefined)?.name;
-  const whole = remedies.flatMap((remedy): readonly Remedy[] => {
+  const completeRemedies = remedies.flatMap((remedy): readonly Remedy[] => {
     if (remedy.do === 'type' && anyNode !== undefined) return [{ node: anyNode, ...remedy }];
     return remedy.do === 'remove-member' && view.nodes.some(({ name }) => name === remedy.node)
       ? [remedy, { do: 'add-member' }]
       : [remedy];
   });
-  return [...new Set([...mend, ...whole.map((remedy) => commandOf(view.name, remedy))])];
+  return [...new Set([...manualRepair, ...completeRemedies.map((remedy) => commandOf(view.name, remedy))])];
 }
 
-/** What a user would report of a lab in these troubles. Of several, only the last one staged is noticed. */
+/**
+ * Returns the symptom that a user of the lab would report, with which a challenge opens. Of several troubles, pass the
+ * one staged last.
+ */
 export function reportOf(view: LabView, { challenge }: Trouble, cast: Cast, before: Standing): string {
-  if (challenge?.report != null) return withValues(challenge.report, cast.values);
+  if (challenge?.report != null) return substituteVariables(challenge.report, cast.values);
   const writes = canWrite(view, []);
   if (!writes.can) return writes.cause === 'split' ? 'Clients see different data.' : 'Writes fail.';
   return whyWeaker(view, before) === null
@@ -107,30 +121,31 @@ export function reportOf(view: LabView, { challenge }: Trouble, cast: Cast, befo
     : 'Writes work, but the cluster has lost some of its redundancy.';
 }
 
-function commandsOf({ name: lab, nodes }: LabView, move: Move, cast: Cast, actions: Actions): readonly string[] {
-  const remedyOn = (node: string): readonly Remedy[] => {
-    if ('run' in move) {
+/** Translates a fault step of a trouble's manual repair into the commands that a user would type. */
+function toUserCommands({ name: lab, nodes }: LabView, step: Move, cast: Cast, actions: Actions): readonly string[] {
+  const toRemedies = (node: string): readonly Remedy[] => {
+    if ('run' in step) {
       const address = nodes.find(({ name }) => name === node)?.addresses[0]?.address ?? '';
-      const script = withValues(move.run.trim(), { ...cast.values, node, address });
-      const command = move.user == null ? script : shellLine(['runuser', '-u', move.user, '--', 'bash', '-c', script]);
+      const script = substituteVariables(step.run.trim(), { ...cast.values, node, address });
+      const command = step.user == null ? script : shellLine(['runuser', '-u', step.user, '--', 'bash', '-c', script]);
       return [{ do: 'type', node, command }];
     }
-    if (!('do' in move))
-      return 'act' in move && move.act !== 'stop' && move.act !== 'pause' && move.act !== 'cut'
-        ? [{ do: move.act, nodes: [node] }]
+    if (!('do' in step))
+      return 'act' in step && step.act !== 'stop' && step.act !== 'pause' && step.act !== 'cut'
+        ? [{ do: step.act, nodes: [node] }]
         : [];
-    const isOnNode = actions.some(({ id, on }) => id === move.do && on === 'node');
-    return [{ do: 'action', action: move.do, settings: move.with ?? {}, ...(isOnNode ? { node } : {}) }];
+    const isOnNode = actions.some(({ id, on }) => id === step.do && on === 'node');
+    return [{ do: 'action', action: step.do, settings: step.with ?? {}, ...(isOnNode ? { node } : {}) }];
   };
   return cast
-    .nodes(move.on)
-    .flatMap(remedyOn)
+    .nodes(step.on)
+    .flatMap(toRemedies)
     .map((remedy) => commandOf(lab, remedy));
 }
 
-/** Replaces `$name` and `${name}`. Other variables stay. */
-const withValues = (text: string, values: Readonly<Record<string, string>>): string =>
-  text.replaceAll(/\$(?:\{(\w+)\}|(\w+))/g, (whole, braced?: string, bare?: string) => {
+/** Replaces `$name` and `${name}` with these values. Other variables stay as they are. */
+const substituteVariables = (text: string, values: Readonly<Record<string, string>>): string =>
+  text.replaceAll(/\$(?:\{(\w+)\}|(\w+))/g, (match, braced?: string, bare?: string) => {
     const name = braced ?? bare ?? '';
-    return Object.hasOwn(values, name) ? (values[name] ?? whole) : whole;
+    return Object.hasOwn(values, name) ? (values[name] ?? match) : match;
   });

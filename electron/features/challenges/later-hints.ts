@@ -4,32 +4,35 @@ import { diagnose, repairOf, warningsAbout } from './diagnose.ts';
 import type { SetUp } from './record.ts';
 import type { Subject } from './subject.ts';
 
-/** Milliseconds that a late look still takes, e.g. after the machine has slept. */
-const shortestLook = 10_000;
+/** The minimum wait for a warning, even if its deadline has passed, e.g. because the machine has slept. */
+const minWaitMs = 10_000;
 
 /**
- * Waits for the warning of the trouble that was staged last, and adds its hints.
- * @param isWanted false once another process has done this, or the challenge is gone
- * @returns null if the warning has not come
+ * Waits for the warning of a challenge's most recently staged trouble, and returns the set-up with the hints from it.
+ * @param isStillNeeded returns false once another process has done this, or the challenge is gone
+ * @returns null if the warning did not appear
  */
 export async function withWarning(
   subject: Subject,
   lab: TestedLab,
   setUp: SetUp,
-  isWanted: () => boolean,
+  isStillNeeded: () => boolean,
 ): Promise<SetUp | null> {
-  const [known, ...earlier] = setUp.troubles;
-  const trouble = subject.troubles.find(({ name }) => name === known?.cause.name);
-  if (known === undefined || trouble === undefined) return null;
+  const [lastStaged, ...earlier] = setUp.troubles;
+  const trouble = subject.troubles.find(({ name }) => name === lastStaged?.cause.name);
+  if (lastStaged === undefined || trouble === undefined) return null;
   const { recipe } = await User.of(lab);
-  const look = () => diagnose(lab.view, trouble, known, recipe.actions);
-  const limit = Math.max((setUp.noticeBy ?? 0) - Date.now(), shortestLook * lab.factor);
-  await lab.until(limit, () => look() !== null || !isWanted());
-  const found = look();
-  return found === null ? null : { ...setUp, troubles: [found, ...earlier] };
+  const tryDiagnose = () => diagnose(lab.view, trouble, lastStaged, recipe.actions);
+  const timeoutMs = Math.max((setUp.noticeBy ?? 0) - Date.now(), minWaitMs * lab.factor);
+  await lab.until(timeoutMs, () => tryDiagnose() !== null || !isStillNeeded());
+  const diagnosed = tryDiagnose();
+  return diagnosed === null ? null : { ...setUp, troubles: [diagnosed, ...earlier] };
 }
 
-/** For the last hint. The learner may have changed the lab since the start, e.g. who leads. */
+/**
+ * Recomputes the repair commands of a challenge for its last hint, since the learner may have changed the lab since the
+ * start, e.g. its leader.
+ */
 export async function withRepairsNow(subject: Subject, lab: TestedLab, setUp: SetUp): Promise<SetUp> {
   const { recipe } = await User.of(lab);
   const troubles = setUp.troubles.map((staged) => {

@@ -6,39 +6,46 @@ import { ResultLines } from '../../lib/state/result-lines.ts';
 const list = <S extends v.GenericSchema>(item: S) => v.pipe(v.array(item), v.readonly());
 const texts = list(v.string());
 
-/** What a lab could lose before its trouble. */
+/**
+ * A lab's fault tolerance before its trouble: how many arbitrary nodes it could lose (`margin`), and how many nodes
+ * were individually expendable.
+ */
 const standing = v.object({
   margin: v.number(),
   expendable: v.number(),
-  /** By database: how many work. */
+  /** The number of working replicas, by database. */
   copies: v.record(v.string(), v.number()),
 });
 export type Standing = v.InferOutput<typeof standing>;
 
 const staged = v.object({
   cause,
-  /** The nodes that its warning names. */
+  /** The nodes that the trouble's warning names. */
   about: texts,
-  /** The commands for advice that is only words. */
+  /** The commands for a repair that the lab's advice only describes in text. */
   mend: texts,
   where: v.string(),
   line: v.string(),
-  /** For the last hint. It is newer than that of `cause`. */
+  /** The repair commands for the last hint. They are more recent than those in `cause`. */
   repair: texts,
 });
+/**
+ * One staged trouble of a challenge, with its hints: where to look (`where`), the evidence (`line`), and the repair.
+ */
 export type StagedTrouble = v.InferOutput<typeof staged>;
 
 const setUp = v.object({
   report: v.string(),
-  /** The data from before: the series of the recipe's client, and its numbers. */
+  /** The data written before the trouble: the series of the recipe's test client, and in `rows` its write numbers. */
   series: v.string(),
   rows: list(v.number()),
   before: standing,
-  /** In the order of their repairs. */
+  /** The troubles, in the order in which they have to be repaired. */
   troubles: list(staged),
-  /** Until when Quorate waits for the warning of the first trouble. Missing once that wait has ended. */
+  /** The time until which Quorate waits for the warning of the first trouble. Absent once that wait has ended. */
   noticeBy: v.optional(v.number()),
 });
+/** What was staged for a challenge, and the state before it against which a repair is checked. */
 export type SetUp = v.InferOutput<typeof setUp>;
 
 const record = v.object({
@@ -50,7 +57,7 @@ const record = v.object({
   level: v.picklist(levels),
   seed: v.number(),
   state: v.picklist(['deploying', 'staging', 'failed', 'running', 'solved', 'given-up']),
-  /** The one that sets it up. */
+  /** The process that sets up the challenge. */
   process: v.object({ host: v.string(), pid: v.number(), at: v.number() }),
   error: v.nullable(v.string()),
   setUp: v.nullable(setUp),
@@ -62,28 +69,34 @@ const record = v.object({
   endedAt: v.nullable(v.number()),
 });
 
-/** The challenge in a lab, with its answer. */
+/** The stored state of the challenge in a lab, including its solution. */
 export type ChallengeRecord = v.InferOutput<typeof record>;
 
-/** The challenges of all labs, in a file that all processes of the user share. @param state the user's state folder */
-export const recordsIn = (state: string): ResultLines<ChallengeRecord> =>
-  new ResultLines(join(state, 'challenges.jsonl'), { schema: record, most: 200, keyOf: ({ lab }) => lab });
+/** Opens the records of all challenges, in a file that all of the user's processes share. */
+export const recordsIn = (stateFolder: string): ResultLines<ChallengeRecord> =>
+  new ResultLines(join(stateFolder, 'challenges.jsonl'), { schema: record, most: 200, keyOf: ({ lab }) => lab });
 
-/** A script that calls `quorate exec` in a loop must not fill the file. */
-const mostTyped = 500;
+/** A limit, so that a script that calls `quorate exec` in a loop cannot fill the file. */
+const maxTypedCommands = 500;
 
-/** The record with these commands too. A shell's history can be read more than once. */
-export function withTyped(known: ChallengeRecord, more: readonly TypedCommand[]): ChallengeRecord {
-  const distinct = new Map([...known.typed, ...more].map((one) => [JSON.stringify([one.at, one.node, one.text]), one]));
-  return { ...known, typed: [...distinct.values()].toSorted((a, b) => a.at - b.at).slice(-mostTyped) };
+/**
+ * Returns the record with these commands added. Duplicates are dropped, since a shell's history can be read more than
+ * once.
+ */
+export function withTyped(stored: ChallengeRecord, commands: readonly TypedCommand[]): ChallengeRecord {
+  const distinct = new Map(
+    [...stored.typed, ...commands].map((one) => [JSON.stringify([one.at, one.node, one.text]), one]),
+  );
+  return { ...stored, typed: [...distinct.values()].toSorted((a, b) => a.at - b.at).slice(-maxTypedCommands) };
 }
 
 /**
- * Notes a command that no shell has in its history. Does nothing unless a challenge runs in the lab.
+ * Records a command that is in no shell's history, such as one of `quorate exec`. Does nothing unless a challenge is
+ * running in the lab.
  * @throws Error of the file system
  */
-export async function noteCommand(state: string, lab: string, command: TypedCommand): Promise<void> {
-  const records = recordsIn(state);
+export async function noteCommand(stateFolder: string, lab: string, command: TypedCommand): Promise<void> {
+  const records = recordsIn(stateFolder);
   if (records.list().some((one) => one.lab === lab && one.state === 'running'))
-    await records.update(lab, (known) => withTyped(known, [command]));
+    await records.update(lab, (stored) => withTyped(stored, [command]));
 }

@@ -13,23 +13,27 @@ import { diagnose, reportOf, unnoticed } from './diagnose.ts';
 import type { SetUp, StagedTrouble } from './record.ts';
 import { standingOf } from './standing.ts';
 
-/** In ms, before the factor of the lab. */
-const limits = {
-  /** For a new lab to become healthy, and beyond `failover` for a trouble to be shown. */
+/** These are multiplied by the lab's timeout factor. */
+const timeoutsMs = {
+  /**
+   * The time for a new lab to become healthy, and the time in addition to the recipe's `failover` for a trouble to be
+   * shown.
+   */
   notice: 60_000,
-  /** After which a trouble that may be harmless counts as that. */
+  /** A trouble that may heal by itself counts as harmless if the lab is healthy after this time. */
   harmless: 15_000,
 } as const;
 
 /**
- * Writes data to a new lab, and stages the first task that does harm. A warning can take half a minute, so it is only
- * awaited if the report or the next trouble depends on it. Otherwise the result has `noticeBy`.
+ * Sets up a challenge in a new lab: writes data, and stages the first of the tasks that does harm. A warning can take
+ * half a minute, so it is only awaited if the report or the next trouble depends on it. Otherwise the result has
+ * `noticeBy`, and the warning is awaited later.
  * @throws LabError 'step/timeout' | 'command/*' | 'cancelled'
  */
 export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task[]): Promise<SetUp> {
-  const whyNot = () => whyUnhealthy({ ...lab.view, warnings: [] });
-  if (!(await lab.until(limits.notice * lab.factor, () => whyNot() === null)))
-    throw new LabError('step/timeout', `The new lab does not work: ${whyNot()}.`);
+  const describeProblem = () => whyUnhealthy({ ...lab.view, warnings: [] });
+  if (!(await lab.until(timeoutsMs.notice * lab.factor, () => describeProblem() === null)))
+    throw new LabError('step/timeout', `The new lab does not work: ${describeProblem()}.`);
   const before = standingOf(lab.view);
   const client = new CanaryClient(tested, lab);
   const [user, rows] = await Promise.all([User.of(lab), writeData(client)]);
@@ -37,20 +41,20 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
     const cast = new Cast(lab.view, client.roles);
     const troubles: StagedTrouble[] = [];
     for (const trouble of task) {
-      const staged = await stageOne(client, user, cast, trouble, trouble !== task.at(-1) || !isCertain(trouble));
+      const staged = await stageOne(client, user, cast, trouble, trouble !== task.at(-1) || !hasFixedReport(trouble));
       if (staged === null) break;
       troubles.unshift(staged);
     }
-    const last = task[troubles.length - 1];
-    if (last !== undefined && troubles.length === task.length) {
-      const more = task.length > 1 ? ' Something else is wrong, too.' : '';
+    const lastTrouble = task[troubles.length - 1];
+    if (lastTrouble !== undefined && troubles.length === task.length) {
+      const secondTroubleNote = task.length > 1 ? ' Something else is wrong, too.' : '';
       return {
-        report: `${reportOf(lab.view, last, cast, before)}${more}`,
+        report: `${reportOf(lab.view, lastTrouble, cast, before)}${secondTroubleNote}`,
         series: client.drill,
         rows,
         before,
         troubles,
-        ...(isCertain(last) && { noticeBy: Date.now() + noticeLimit(client) }),
+        ...(hasFixedReport(lastTrouble) && { noticeBy: Date.now() + getNoticeTimeoutMs(client) }),
       };
     }
     if (whyUnhealthy(lab.view) !== null) break;
@@ -58,51 +62,54 @@ export async function stage(tested: Tested, lab: TestedLab, tasks: readonly Task
   throw withoutEffect();
 }
 
-/** The error for a trouble whose warning does not come. */
+/** Creates the error for a trouble whose warning does not appear. */
 export const withoutEffect = (): LabError =>
   new LabError('step/timeout', 'The trouble has not had the effect that its recipe describes.', {
     fix: 'Try another seed. The test of the recipe says what is wrong with a trouble.',
   });
 
-/** One write from each node, which all copies have. @returns their numbers */
+/** Writes one row from each node, and waits until all replicas have them. @returns their numbers */
 async function writeData(client: CanaryClient): Promise<readonly number[]> {
-  const failed = () =>
+  const createFailure = () =>
     new LabError('command/failed', 'The data of the challenge could not be written.', {
       detail: client.lastFailure.join('\n'),
     });
-  if ((await client.succeed('prepare')) === null) throw failed();
+  if ((await client.succeed('prepare')) === null) throw createFailure();
   const rows: number[] = [];
   const writeOn = async (node: string) => {
     const n = await client.write([node]);
-    if (n === null) throw failed();
+    if (n === null) throw createFailure();
     rows.push(n);
   };
   await allEnded(client.lab.members.map(writeOn));
-  if ((await client.lacking(rows.at(-1) ?? 0)).length > 0) throw failed();
+  if ((await client.lacking(rows.at(-1) ?? 0)).length > 0) throw createFailure();
   return rows;
 }
 
-/** Whether its report is true without a look at the lab. */
-const isCertain = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
+/**
+ * Whether the trouble defines its own report and cannot heal, so that the report is true without inspecting the lab.
+ */
+const hasFixedReport = ({ challenge, mayHeal }: Trouble): boolean => challenge?.report != null && mayHeal !== true;
 
-const noticeLimit = ({ lab, failover }: CanaryClient): number => failover + limits.notice * lab.factor;
+const getNoticeTimeoutMs = ({ lab, failover }: CanaryClient): number => failover + timeoutsMs.notice * lab.factor;
 
-/** Null if it has no effect here, or no repair is known. @param waits for its warning */
+/** Stages one trouble, and returns its hints. Null if it has no effect in this lab, or no repair is known. */
 async function stageOne(
   client: CanaryClient,
   user: User,
   cast: Cast,
   trouble: Trouble,
-  waits: boolean,
+  waitsForWarning: boolean,
 ): Promise<StagedTrouble | null> {
   const { lab } = client;
-  const { says, mayHeal, stage: moves } = trouble;
-  if (says === null || !(await new Moves(user, cast, () => undefined).make(moves))) return null;
-  const known = unnoticed(lab.view, trouble, cast, user.recipe.actions);
-  if (!waits) return known;
-  const began = Date.now();
-  const staged = () => diagnose(lab.view, trouble, known, user.recipe.actions);
-  const hasHealed = () => mayHeal === true && lab.verdict.healthy && Date.now() - began > limits.harmless * lab.factor;
-  await lab.until(noticeLimit(client), () => staged() !== null || hasHealed());
-  return staged();
+  const { says, mayHeal, stage: faultSteps } = trouble;
+  if (says === null || !(await new Moves(user, cast, () => undefined).make(faultSteps))) return null;
+  const initialHints = unnoticed(lab.view, trouble, cast, user.recipe.actions);
+  if (!waitsForWarning) return initialHints;
+  const startedAt = Date.now();
+  const tryDiagnose = () => diagnose(lab.view, trouble, initialHints, user.recipe.actions);
+  const hasHealed = () =>
+    mayHeal === true && lab.verdict.healthy && Date.now() - startedAt > timeoutsMs.harmless * lab.factor;
+  await lab.until(getNoticeTimeoutMs(client), () => tryDiagnose() !== null || hasHealed());
+  return tryDiagnose();
 }

@@ -5,55 +5,59 @@ import { isStarting } from './view.ts';
 
 type Playable = ChallengeRecord & { readonly setUp: SetUp };
 
-/** Milliseconds between two looks at whether the process that sets up a challenge still exists. */
-const aliveInterval = 2000;
+/** The interval for checking whether the process that sets up a challenge still exists. */
+const livenessPollIntervalMs = 2000;
 
-/** Finds, changes and watches the record of a lab's challenge. */
+/** Finds, updates and watches the stored record of each lab's challenge. */
 export class ChallengeStore {
   constructor(private readonly records: ResultLines<ChallengeRecord>) {}
 
-  /** Calls back when the challenge of any lab may have changed. @returns a function that stops this */
+  /**
+   * Calls back when the challenge of any lab may have changed. While one is being set up it also polls, since the death
+   * of its process changes no file.
+   * @returns a function that unsubscribes
+   */
   onChange(listener: () => void): () => void {
     const { records } = this;
-    let again: NodeJS.Timeout | undefined;
-    const lookLater = () => {
-      clearTimeout(again);
-      if (records.list().some(isStarting)) again = setTimeout(look, aliveInterval).unref();
+    let pollTimer: NodeJS.Timeout | undefined;
+    const schedulePoll = () => {
+      clearTimeout(pollTimer);
+      if (records.list().some(isStarting)) pollTimer = setTimeout(poll, livenessPollIntervalMs).unref();
     };
-    const look = () => {
-      lookLater();
+    const poll = () => {
+      schedulePoll();
       listener();
     };
-    const stop = records.onChange(look);
-    lookLater();
+    const stop = records.onChange(poll);
+    schedulePoll();
     return () => {
-      clearTimeout(again);
+      clearTimeout(pollTimer);
       stop();
     };
   }
 
-  /** Leaves a later challenge in a lab of the same name alone. */
-  update({ lab, process }: ChallengeRecord, change: (known: ChallengeRecord) => ChallengeRecord): Promise<void> {
-    return this.records.update(lab, (known) => (known.process.at === process.at ? change(known) : known));
+  /** Updates a challenge's record, unless it was replaced by a later challenge in a lab of the same name. */
+  update({ lab, process }: ChallengeRecord, change: (stored: ChallengeRecord) => ChallengeRecord): Promise<void> {
+    return this.records.update(lab, (stored) => (stored.process.at === process.at ? change(stored) : stored));
   }
 
   find(lab: string): ChallengeRecord | undefined {
     return this.records.list().find((one) => one.lab === lab);
   }
 
-  /** @throws LabError 'input/unknown' */
+  /** Returns the record of a lab's challenge. @throws LabError 'input/unknown' */
   need(lab: string): ChallengeRecord {
     const record = this.find(lab);
     if (record !== undefined) return record;
-    const others = this.records.list().map((one) => one.lab);
+    const labsWithChallenge = this.records.list().map((one) => one.lab);
     const fix =
-      others.length === 0
+      labsWithChallenge.length === 0
         ? 'Start one on Home or with `quorate challenge RECIPE`.'
-        : `Labs with one: ${others.join(', ')}.`;
+        : `Labs with one: ${labsWithChallenge.join(', ')}.`;
     throw new LabError('input/unknown', `There is no challenge in "${lab}".`, { field: 'lab', fix });
   }
 
-  /** @throws LabError 'input/*' | 'lab/busy' */
+  /** Returns the record of a challenge whose trouble has been staged. @throws LabError 'input/*' | 'lab/busy' */
   needSetUp(lab: string): Playable {
     const record = this.need(lab);
     if (record.setUp === null) throw notReady(record);
@@ -61,7 +65,7 @@ export class ChallengeStore {
   }
 }
 
-/** The error for a challenge that cannot be played. */
+/** Creates the error for a challenge that is still being set up, or whose set-up has failed. */
 export const notReady = (record: ChallengeRecord): LabError =>
   isStarting(record)
     ? new LabError('lab/busy', `The challenge in ${record.lab} is still being set up.`, { fix: 'Wait for its report.' })

@@ -5,15 +5,20 @@ import type { Recipe } from '../../core/recipes/recipe.ts';
 import type { Trouble } from '../../core/recipes/troubles/trouble.ts';
 import { testedOf, type Tested } from '../trials/scripted/tested.ts';
 
-/** A recipe as `recipe test` knows it. */
+/**
+ * What a challenge needs of a recipe: its troubles, and its test client in the form that `quorate recipe test` uses.
+ */
 export interface Subject {
   readonly tested: Tested;
   readonly troubles: readonly Trouble[];
-  /** Null if it is built in. */
+  /** The recipe folder's file. Null for a built-in recipe. */
   readonly file: RecipeFile | null;
 }
 
-/** Null if the recipe has no client by which a repair could be judged. */
+/**
+ * Returns a recipe's troubles and test client for challenges. Null if it has no test client, with which a repair could
+ * be judged.
+ */
 export function subjectOf(recipes: Pick<RecipeStore, 'fileOf'>, recipe: Recipe): Subject | null {
   const { info, troubles } = recipe;
   if (troubles !== undefined) return { tested: testedOf(info, troubles), troubles: troubles.troubles, file: null };

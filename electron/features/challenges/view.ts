@@ -2,31 +2,34 @@ import { hasErased, hintKinds, type ChallengeView, type StoredChallenge } from '
 import { isRunning } from '../../lib/is-alive.ts';
 import type { ChallengeRecord } from './record.ts';
 
-/** Whether a process still sets it up. */
+/** Whether a challenge is still being set up, by a process that is alive. */
 export const isStarting = ({ state, process }: ChallengeRecord): boolean =>
   (state === 'deploying' || state === 'staging') && isRunning(process);
 
-/** Whether the lab's status would give the trouble away. */
+/** Whether the lab's status must be hidden, because it would give the trouble away. */
 export const conceals = (record: ChallengeRecord): boolean =>
   record.state === 'running' || (record.state === 'staging' && isStarting(record));
 
-function stateOf(record: ChallengeRecord): ChallengeView['state'] {
+function getViewState(record: ChallengeRecord): ChallengeView['state'] {
   if (record.state !== 'deploying' && record.state !== 'staging') return record.state;
   return isStarting(record) ? 'starting' : 'failed';
 }
 
-/** What the learner may know. */
+/**
+ * Returns what the learner may see of a challenge: the report, the goals, the hints revealed so far, and the causes
+ * only after its end.
+ */
 export function viewOf(record: ChallengeRecord): ChallengeView {
   const { lab, recipe, level, seed, at, goals, checkedAt, setUp, endedAt, typed } = record;
   const troubles = setUp?.troubles ?? [];
-  const state = stateOf(record);
-  const numberOf = (at: number) => (troubles.length > 1 ? `Trouble ${at + 1}: ` : '');
+  const state = getViewState(record);
+  const getTroublePrefix = (index: number) => (troubles.length > 1 ? `Trouble ${index + 1}: ` : '');
   const hints = hintKinds.slice(0, state === 'given-up' ? undefined : record.hints).map((kind) => ({
     kind,
     lines:
       kind === 'repair'
         ? troubles.flatMap(({ repair }) => repair)
-        : troubles.map((one, at) => `${numberOf(at)}${one[kind]}`),
+        : troubles.map((one, index) => `${getTroublePrefix(index)}${one[kind]}`),
   }));
   return {
     lab,
@@ -44,7 +47,7 @@ export function viewOf(record: ChallengeRecord): ChallengeView {
   };
 }
 
-/** Its line in Results. */
+/** Returns the line that a challenge gets in Results. That of an abandoned challenge does not reveal its causes. */
 export function resultOf(record: ChallengeRecord, outcome: StoredChallenge['outcome']): StoredChallenge {
   const { lab, at, recipe, level, seed, hints, checks, goals, setUp, endedAt } = record;
   return {

@@ -17,7 +17,7 @@ for environ in /proc/[0-9]*/environ; do
   exit 0
 done`;
 
-/** The command in the foreground of a terminal; empty while the shell waits for input. */
+/** Returns the command that runs in the foreground of a terminal in a node; empty while the shell waits for input. */
 export async function foregroundCommand(
   engine: Pick<Engine, 'exec'>,
   nodeId: string,

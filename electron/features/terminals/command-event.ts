@@ -2,16 +2,16 @@ import type { LabEvent } from '../../../shared/model/event.ts';
 import { tokenPattern } from '../../lib/secrets/is-secret.ts';
 import { maskPasswords } from '../../lib/secrets/mask-passwords.ts';
 
-/** Characters of a command that are kept. A pasted script can have thousands. */
-const longest = 200;
+/** The number of characters of a command that are stored. A pasted script can have thousands. */
+const maxCommandLength = 200;
 
-/** A command as it is stored and shown: with its tokens and passwords masked, and shortened. */
+/** Returns a command as it is stored and shown: with its tokens and passwords masked, and shortened. */
 export function keptCommand(text: string): string {
   const masked = maskPasswords(text.replaceAll(tokenPattern, '••••')).trim();
-  return masked.length > longest ? `${masked.slice(0, longest)}…` : masked;
+  return masked.length > maxCommandLength ? `${masked.slice(0, maxCommandLength)}…` : masked;
 }
 
-/** The event for a command that was entered in a terminal. */
+/** Builds the lab event for a command that was entered in a terminal. */
 export function commandEvent(node: string, text: string): Omit<LabEvent, 'timestamp'> {
   const command = keptCommand(text);
   return { type: 'terminal', action: 'command', actor_id: node, actor_name: node, attributes: { command } };

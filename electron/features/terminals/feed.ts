@@ -2,12 +2,15 @@ import type { WireError } from '../../../shared/errors.ts';
 import { terminalCredit } from '../../../shared/rpc/terminal-stream.ts';
 import type { TerminalSink } from '../../lib/rpc/door.ts';
 
-/** Sends terminal output to one attached page, as far as its credit allows, and queues the rest. */
+/**
+ * Sends a terminal's output to one attached page, with credit-based flow control: at most one window of bytes is
+ * unacknowledged, and the rest is queued.
+ */
 export class Feed {
   readonly #sink: TerminalSink;
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
-  #sentBytes = 0;
+  #unackedBytes = 0;
   #isWaiting = true;
   #end: { readonly error: WireError | null } | null = null;
 
@@ -16,7 +19,8 @@ export class Feed {
   }
 
   /**
-   * Whether bytes wait for credit, so that the program should be paused. False while the feed waits for its snapshot.
+   * Whether bytes are waiting for credit, so that the program should be paused. False while the feed waits for its
+   * snapshot.
    */
   get lags(): boolean {
     return !this.#isWaiting && this.#queuedBytes > 0;
@@ -36,13 +40,13 @@ export class Feed {
     this.#send();
   }
 
-  /** Gives back credit, at most as much as was used. */
+  /** Processes the page's acknowledgement, which returns credit, at most as much as was used. */
   ack(byteCount: number): void {
-    this.#sentBytes = Math.max(0, this.#sentBytes - byteCount);
+    this.#unackedBytes = Math.max(0, this.#unackedBytes - byteCount);
     this.#send();
   }
 
-  /** Ends the stream of the page after everything queued was sent. */
+  /** Ends the page's stream once everything queued has been sent. */
   finish(error: WireError | null): void {
     this.#end = { error };
     this.#send();
@@ -52,14 +56,14 @@ export class Feed {
     while (!this.#isWaiting) {
       const next = this.#queue[0];
       if (!next) break;
-      const credit = terminalCredit.windowBytes - this.#sentBytes;
+      const credit = terminalCredit.windowBytes - this.#unackedBytes;
       if (credit <= 0) return;
       const piece = next.subarray(0, credit);
       if (piece.length === next.length) this.#queue.shift();
       else this.#queue[0] = next.subarray(piece.length);
       this.#queuedBytes -= piece.length;
       if (piece.length === 0) continue;
-      this.#sentBytes += piece.length;
+      this.#unackedBytes += piece.length;
       this.#sink.data(piece);
     }
     if (this.#isWaiting || !this.#end) return;

@@ -2,31 +2,34 @@ const escape = 0x1b;
 const bell = 0x07;
 
 /**
- * Index of an incomplete escape sequence or UTF-8 character at the end of `bytes`; `bytes.length` if there is none. The
- * parser of a terminal still holds these bytes, so a snapshot of its screen lacks them. Escape sequences: ECMA-48
- * section 5.4 (CSI) and 5.6 (strings: OSC, DCS, APC, PM and SOS, which end with ST or BEL).
+ * Returns the index of an incomplete escape sequence or UTF-8 character at the end of `bytes`; `bytes.length` if there
+ * is none. A terminal's parser still holds these bytes, so a snapshot of its screen is missing them. Escape sequences:
+ * ECMA-48 section 5.4 (CSI) and 5.6 (strings: OSC, DCS, APC, PM and SOS, which end with ST or BEL).
  */
 export function incompleteTail(bytes: Uint8Array): number {
-  // A string can contain any byte, and an ESC in it begins its terminator. So the last ESC may belong to an earlier
-  // string.
-  const last = bytes.lastIndexOf(escape);
-  if (last === -1) return incompleteCharacter(bytes);
-  const start = openString(bytes, last);
+  // A control string can contain any byte, and an ESC in it begins its terminator, so the last ESC may belong to an
+  // earlier string.
+  const lastEscape = bytes.lastIndexOf(escape);
+  if (lastEscape === -1) return findIncompleteCharacter(bytes);
+  const start = findUnterminatedString(bytes, lastEscape);
   if (start !== null) return start;
-  return isComplete(bytes, last) ? Math.max(incompleteCharacter(bytes), last) : last;
+  return isComplete(bytes, lastEscape) ? Math.max(findIncompleteCharacter(bytes), lastEscape) : lastEscape;
 }
 
 /**
- * Index of a string (`ESC ]` etc.) that is not terminated. The last ESC either begins it or may begin its terminator.
+ * Returns the index of a control string (`ESC ]` etc.) that is not terminated, or null. The last ESC either begins it,
+ * or may begin its terminator.
  */
-function openString(bytes: Uint8Array, last: number): number | null {
-  if (isStringStart(bytes[last + 1])) return bytes.includes(bell, last) ? null : last;
-  if (last + 1 < bytes.length) return null;
-  const before = bytes.subarray(0, last).lastIndexOf(escape);
-  return before !== -1 && isStringStart(bytes[before + 1]) && !bytes.includes(bell, before) ? before : null;
+function findUnterminatedString(bytes: Uint8Array, lastEscape: number): number | null {
+  if (isStringStart(bytes[lastEscape + 1])) return bytes.includes(bell, lastEscape) ? null : lastEscape;
+  if (lastEscape + 1 < bytes.length) return null;
+  const previousEscape = bytes.subarray(0, lastEscape).lastIndexOf(escape);
+  return previousEscape !== -1 && isStringStart(bytes[previousEscape + 1]) && !bytes.includes(bell, previousEscape)
+    ? previousEscape
+    : null;
 }
 
-/** `]` OSC, `P` DCS, `_` APC, `^` PM, `X` SOS. */
+/** Whether this byte after an ESC begins a control string: `]` OSC, `P` DCS, `_` APC, `^` PM, `X` SOS. */
 function isStringStart(byte: number | undefined): boolean {
   return byte === 0x5d || byte === 0x50 || byte === 0x5f || byte === 0x5e || byte === 0x58;
 }
@@ -43,8 +46,8 @@ function isComplete(bytes: Uint8Array, at: number): boolean {
   return false;
 }
 
-/** Index of an incomplete UTF-8 character at the end; the length if there is none. */
-function incompleteCharacter(bytes: Uint8Array): number {
+/** Returns the index of an incomplete UTF-8 character at the end; the length if there is none. */
+function findIncompleteCharacter(bytes: Uint8Array): number {
   for (let back = 1; back <= Math.min(3, bytes.length); back += 1) {
     const byte = bytes[bytes.length - back] ?? 0;
     if (byte < 0x80) break;

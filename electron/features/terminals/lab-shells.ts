@@ -9,50 +9,56 @@ import type { Typist } from './typist.ts';
 export interface TypedCommand {
   readonly terminalId: string;
   readonly node: string;
-  /** As it was typed. It can have several lines. */
+  /** The command as it was typed. It can have several lines. */
   readonly text: string;
 }
 
+/** Called when the user starts a command. It can return a function to be called when the command ends. */
 export type OnTyped = (command: TypedCommand) => ReturnType<OnCommand>;
 
 /** A terminal whose shell waits for a command. */
 export interface IdleShell {
-  /** The key that a page opened it with. */
+  /** The key with which a page opened the terminal. */
   readonly key: string;
   readonly typist: Pick<Typist, 'type'>;
 }
 
-/** Milliseconds for a page to open a terminal, or for a command in it to end. */
-const idleTimeout = 8000;
+/** The time for a page to open a terminal, or for a command in it to end. */
+const idleTimeoutMs = 8000;
 
-/** The shells in the terminals of each lab, as walkthroughs use them: their commands and their variables. */
+/**
+ * Gives walkthroughs access to the shells in a lab's terminals: they can watch the commands that the user types, find
+ * an idle shell to type in, and share variables with all shells.
+ */
 export class LabShells {
   readonly #values: SharedValues;
   readonly #listeners = new Set<{ readonly lab: string; readonly onTyped: OnTyped }>();
-  readonly #waiting = new Set<() => void>();
+  readonly #idleWaiters = new Set<() => void>();
   readonly #nodeIds = new WeakMap<Terminal, string>();
-  /** The last write of values into the node of a terminal. */
-  readonly #written = new WeakMap<Terminal, Promise<void>>();
+  /** For each terminal, the last write of the shared variables into its node. */
+  readonly #lastValuesWrite = new WeakMap<Terminal, Promise<void>>();
 
   constructor(
     engine: Pick<Engine, 'exec'>,
-    private readonly terminalsOf: (lab: string) => readonly Terminal[],
+    private readonly listTerminals: (lab: string) => readonly Terminal[],
   ) {
     this.#values = new SharedValues(engine);
   }
 
-  /** Calls back with each command that the user starts in a lab. Returns a function that stops this. */
+  /** Calls back with each command that the user starts in a lab. Returns a function that unsubscribes. */
   watch(lab: string, onTyped: OnTyped): () => void {
     const listener = { lab, onTyped };
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Makes these the variables of all shells in a lab, also of later ones. Resolves when the open ones have them. */
+  /**
+   * Sets the shared variables of all shells in a lab, including future ones. Resolves when the open shells have them.
+   */
   async share(lab: string, values: ReadonlyMap<string, string>): Promise<void> {
-    const open = this.terminalsOf(lab).filter(({ state }) => state === 'open');
+    const open = this.listTerminals(lab).filter(({ state }) => state === 'open');
     if (this.#values.set(lab, values)) for (const terminal of open) this.#write(terminal);
-    await Promise.all(open.flatMap((terminal) => this.#written.get(terminal) ?? []));
+    await Promise.all(open.flatMap((terminal) => this.#lastValuesWrite.get(terminal) ?? []));
   }
 
   /**
@@ -60,33 +66,33 @@ export class LabShells {
    * cancelled.
    */
   async idleOn(lab: string, node: string, signal: AbortSignal): Promise<IdleShell | null> {
-    const found = await new Promise<Terminal | null>((resolve) => {
+    const idleTerminal = await new Promise<Terminal | null>((resolve) => {
       const finish = (terminal: Terminal | null) => {
         clearTimeout(timer);
-        signal.removeEventListener('abort', giveUp);
-        this.#waiting.delete(look);
+        signal.removeEventListener('abort', abandon);
+        this.#idleWaiters.delete(checkIdle);
         resolve(terminal);
       };
-      const giveUp = () => finish(null);
-      const look = () => {
-        const idle = this.terminalsOf(lab).find((terminal) => terminal.node === node && terminal.typist.isIdle);
+      const abandon = () => finish(null);
+      const checkIdle = () => {
+        const idle = this.listTerminals(lab).find((terminal) => terminal.node === node && terminal.typist.isIdle);
         if (idle !== undefined) finish(idle);
       };
-      const timer = setTimeout(giveUp, idleTimeout);
-      signal.addEventListener('abort', giveUp);
-      this.#waiting.add(look);
-      look();
+      const timer = setTimeout(abandon, idleTimeoutMs);
+      signal.addEventListener('abort', abandon);
+      this.#idleWaiters.add(checkIdle);
+      checkIdle();
     });
-    if (found !== null) await this.#written.get(found);
-    return found;
+    if (idleTerminal !== null) await this.#lastValuesWrite.get(idleTerminal);
+    return idleTerminal;
   }
 
   /**
-   * The keys of a node's terminals in which the user has opened a program. After a command of a walkthrough, the next
-   * one can be typed ahead.
+   * Returns the keys of a node's terminals in which the user is running a program, such as an editor. A walkthrough's
+   * own command does not count, since the next one can be typed ahead.
    */
   busyOn(lab: string, node: string): readonly string[] {
-    const busy = this.terminalsOf(lab).filter((one) => one.node === node && one.typist.commands.isOccupied);
+    const busy = this.listTerminals(lab).filter((one) => one.node === node && one.typist.commands.isOccupied);
     return busy.map(({ key }) => key);
   }
 
@@ -99,22 +105,22 @@ export class LabShells {
   /** Called when the user starts a command. */
   started({ lab, terminalId, node }: Terminal, text: string): ReturnType<OnCommand> {
     const listeners = [...this.#listeners].filter((listener) => listener.lab === lab);
-    const ends = listeners.flatMap(({ onTyped }) => onTyped({ terminalId, node, text }) ?? []);
-    return ends.length === 0 ? null : (end) => ends.forEach((onEnd) => onEnd(end));
+    const endListeners = listeners.flatMap(({ onTyped }) => onTyped({ terminalId, node, text }) ?? []);
+    return endListeners.length === 0 ? null : (end) => endListeners.forEach((onEnd) => onEnd(end));
   }
 
   /** Called when any shell shows its prompt. */
   becameIdle(): void {
-    for (const look of [...this.#waiting]) look();
+    for (const checkIdle of [...this.#idleWaiters]) checkIdle();
   }
 
   #write(terminal: Terminal): void {
     const writing = this.#values.write(terminal.lab, this.#nodeIds.get(terminal) ?? '').catch((thrown: unknown) => {
       const { code, message } = toWireError(thrown);
-      // The next shell of a node that has just ended gets them.
+      // A node that has just stopped needs no notice, because its next shell gets the variables.
       if (terminal.state === 'open' && !['node/not-running', 'engine/not-found'].includes(code))
         terminal.printNotice(`The variables of the walkthrough could not be set in this shell: ${message}`);
     });
-    this.#written.set(terminal, writing);
+    this.#lastValuesWrite.set(terminal, writing);
   }
 }

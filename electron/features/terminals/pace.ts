@@ -1,50 +1,55 @@
 /**
- * Bytes that are shown without delay, however fast they come, and how many more per millisecond: about two screens for
- * each frame.
+ * The token bucket. `atOnce`: the bytes that are shown without delay, however fast they come. `perMs`: the refill rate,
+ * about two screens for each frame.
  */
-const allowed = { atOnce: 256 * 1024, perMs: 1024 } as const;
+const budgetBytes = { atOnce: 256 * 1024, perMs: 1024 } as const;
 
-/** Milliseconds, one frame of a screen. A flood is over after this time without output. */
-const frame = 16;
+/** The duration of one display frame. A flood is over after this time without output. */
+const frameMs = 16;
 
 /**
- * Tells when output comes faster than anybody can read it. It can then wait until most of it has scrolled out of the
- * history: drawing it would take more processor time than the program and the engine need together.
+ * A rate limiter that detects when a terminal's output comes faster than anybody can read it. The output can then be
+ * held back until most of it would have scrolled out of the scrollback, since drawing it would take more processor time
+ * than the program and the engine need together.
  */
 export class Pace {
-  #left: number = allowed.atOnce;
-  #countedAt = performance.now();
+  #remainingBytes: number = budgetBytes.atOnce;
+  #refilledAt = performance.now();
   #timer: NodeJS.Timeout | null = null;
-  #hasNew = false;
+  #hasNewOutput = false;
 
-  /** @param onFrame called when output that had to wait may be shown */
+  /** @param onFrame called when output that was held back may be shown */
   constructor(private readonly onFrame: () => void) {}
 
   /** Whether output should wait for the next frame. */
   get holds(): boolean {
-    return this.#timer !== null && this.#left <= 0;
+    return this.#timer !== null && this.#remainingBytes <= 0;
   }
 
-  /** To be called when the program has printed something. */
+  /** Call this when the program has printed something. */
   arrived(): void {
     if (this.#timer === null) this.#nextFrame();
-    else this.#hasNew = true;
+    else this.#hasNewOutput = true;
   }
 
-  shown(bytes: number): void {
-    // A piece can be larger than what was left. The end of a flood must not delay the next output.
-    this.#left = Math.max(-frame * allowed.perMs, this.#left - bytes);
+  shown(byteCount: number): void {
+    // A piece can exceed the remaining budget. The debt is capped at one frame, so that the end of a flood does not
+    // delay the next output.
+    this.#remainingBytes = Math.max(-frameMs * budgetBytes.perMs, this.#remainingBytes - byteCount);
   }
 
   #nextFrame(): void {
     const now = performance.now();
-    this.#left = Math.min(allowed.atOnce, this.#left + (now - this.#countedAt) * allowed.perMs);
-    this.#countedAt = now;
-    this.#hasNew = false;
+    this.#remainingBytes = Math.min(
+      budgetBytes.atOnce,
+      this.#remainingBytes + (now - this.#refilledAt) * budgetBytes.perMs,
+    );
+    this.#refilledAt = now;
+    this.#hasNewOutput = false;
     this.#timer = setTimeout(() => {
       this.#timer = null;
-      if (this.#hasNew) this.#nextFrame();
+      if (this.#hasNewOutput) this.#nextFrame();
       this.onFrame();
-    }, frame);
+    }, frameMs);
   }
 }

@@ -1,38 +1,48 @@
 import { stripVTControlCharacters } from 'node:util';
 
-/** Erases the screen or the scrollback (ED), or resets the terminal (RIS), as `clear` and `reset` do. */
-const erase = /\x1b\[[23]?J|\x1bc/;
+/**
+ * Matches the sequences that erase the screen or the scrollback (ED), or reset the terminal (RIS), as `clear` and
+ * `reset` do.
+ */
+const erasePattern = /\x1b\[[23]?J|\x1bc/;
 
 /**
- * The text that a command printed on a terminal, after it last erased the screen. It has no control characters but tabs
- * and line feeds.
+ * Extracts the text that a command printed from a terminal's raw output, starting after the screen was last erased. The
+ * result has no control characters but tabs and line feeds, and no echo of what was typed meanwhile.
  */
 export function printedText(output: string, typedMeanwhile: string): string {
-  const text = plain(output.split(erase).at(-1) ?? '')
+  const text = toPlainText(output.split(erasePattern).at(-1) ?? '')
     .split('\n')
     .map((line) => line.replace(/\r+$/, '').split('\r').at(-1))
     .join('\n');
-  return withoutEcho(text, plain(typedMeanwhile).replaceAll('\r', '\n')).trim();
+  return withoutEcho(text, toPlainText(typedMeanwhile).replaceAll('\r', '\n')).trim();
 }
 
-/** Without escape sequences, and without the characters that a backspace or Ctrl-U deleted. */
-function plain(text: string): string {
-  const kept: string[] = [];
+/** Removes escape sequences, and the characters that a backspace or Ctrl-U deleted. */
+function toPlainText(text: string): string {
+  const characters: string[] = [];
   for (const char of stripVTControlCharacters(text.replaceAll(/\x1b\[20[01]~|\^\[\[20[01]~/g, ''))) {
-    if (char === '\b' || char === '\x7f') kept.pop();
-    else if (char === '\x15') kept.length = kept.lastIndexOf('\r') + 1;
-    else if (char >= ' ' || '\t\n\r'.includes(char)) kept.push(char);
+    if (char === '\b' || char === '\x7f') characters.pop();
+    else if (char === '\x15') characters.length = characters.lastIndexOf('\r') + 1;
+    else if (char >= ' ' || '\t\n\r'.includes(char)) characters.push(char);
   }
-  return kept.join('');
+  return characters.join('');
 }
 
-/** While a command runs, the terminal echoes what is typed, e.g. the next command. That is not its output. */
+/** Removes the echo of what was typed while a command ran, e.g. the next command, since that is not its output. */
 function withoutEcho(text: string, typed: string): string {
   const lines = typed.split('\n');
   const unfinished = lines.pop() ?? '';
-  const rest = lines.reduce((left, line) => (line === '' ? left : left.replace(`${line}\n`, '')), text);
-  let same = 0;
-  while (same < unfinished.length && rest[same] === unfinished[same]) same += 1;
-  // The user may have typed on after the command ended. One or two equal characters can be chance.
-  return same === unfinished.length || same > 2 ? rest.slice(same) : rest;
+  const withoutEchoedLines = lines.reduce(
+    (remaining, line) => (line === '' ? remaining : remaining.replace(`${line}\n`, '')),
+    text,
+  );
+  let matchingLength = 0;
+  while (matchingLength < unfinished.length && withoutEchoedLines[matchingLength] === unfinished[matchingLength])
+    matchingLength += 1;
+  // Accept a partial match, since the user may have continued typing after the command ended. One or two equal
+  // characters can be chance.
+  return matchingLength === unfinished.length || matchingLength > 2
+    ? withoutEchoedLines.slice(matchingLength)
+    : withoutEchoedLines;
 }

@@ -4,11 +4,11 @@ import { Terminal } from '@xterm/headless';
 import { incompleteTail } from './incomplete-tail.ts';
 
 /** Lines of scrollback that survive a reload of the page. */
-const scrollback = 10_000;
+const scrollbackLines = 10_000;
 
 /**
- * Bytes kept in case an escape sequence is incomplete. Longer ones, e.g. images, are lost if a page attaches in the
- * middle.
+ * How many trailing bytes are retained in case an escape sequence is incomplete. Longer sequences, e.g. images, are
+ * lost if a page attaches in the middle of one.
  */
 const tailBytes = 4096;
 
@@ -29,7 +29,10 @@ export interface ScreenSize {
   readonly rows: number;
 }
 
-/** The screen of a terminal in the backend, so that pages can be reloaded: a headless xterm. */
+/**
+ * The backend's copy of a terminal's screen, a headless xterm. A page that is reloaded or attaches late is redrawn from
+ * it.
+ */
 export class Screen {
   readonly #terminal: Terminal;
   readonly #serializer = new SerializeAddon();
@@ -39,11 +42,11 @@ export class Screen {
   #hasRegion = false;
 
   constructor(size: ScreenSize) {
-    this.#terminal = new Terminal({ ...size, scrollback, allowProposedApi: true });
+    this.#terminal = new Terminal({ ...size, scrollback: scrollbackLines, allowProposedApi: true });
     // The addons are typed for @xterm/xterm. The headless terminal has everything they use.
     type Addon = Parameters<Terminal['loadAddon']>[0];
     this.#terminal.loadAddon(this.#serializer as unknown as Addon);
-    // As in the page: otherwise what follows an emoji would move after a reload.
+    // Use the same character widths as the page. Otherwise text after an emoji would move after a reload.
     this.#terminal.loadAddon(new Unicode11Addon() as unknown as Addon);
     this.#terminal.unicode.activeVersion = '11';
     for (const final of ['h', 'l']) {
@@ -65,13 +68,13 @@ export class Screen {
   }
 
   /**
-   * Number of line feeds after which earlier plain text is gone, even from the scrollback. Infinity while that is
+   * The number of line feeds after which earlier plain text is gone, even from the scrollback. Infinity while that is
    * uncertain: bytes are pending, an escape sequence is incomplete, a full-screen program runs, or only a part of the
    * screen scrolls (scroll region, DECSTBM).
    */
   get keptLines(): number {
     const isIncomplete = incompleteTail(this.#tail) < this.#tail.length;
-    return this.#pendingBytes === 0 && !isIncomplete && this.scrolls ? scrollback + this.#terminal.rows : Infinity;
+    return this.#pendingBytes === 0 && !isIncomplete && this.scrolls ? scrollbackLines + this.#terminal.rows : Infinity;
   }
 
   /** Whether new lines move the whole screen into the scrollback, as far as the output has been processed. */
@@ -84,17 +87,20 @@ export class Screen {
     return this.#terminal.buffer.active.type === 'alternate';
   }
 
-  /** Called with titles that programs set (OSC 0 and 2). */
+  /** Registers a listener for the titles that programs set (OSC 0 and 2). */
   onTitle(listener: (title: string) => void): void {
     this.#terminal.onTitleChange(listener);
   }
 
-  /** Called with replies to queries of programs, e.g. for the cursor position or the type of the terminal. */
+  /**
+   * Registers a listener for the terminal's replies to queries of programs, e.g. for the cursor position or the
+   * terminal type.
+   */
   onReply(listener: (reply: string) => void): void {
     this.#terminal.onData(listener);
   }
 
-  /** Calls `onDone` when the bytes have been processed. */
+  /** Writes output to the screen. Calls `onDone` when the bytes have been processed. */
   write(bytes: Uint8Array, onDone?: () => void): void {
     this.#pendingBytes += bytes.length;
     this.#terminal.write(bytes, () => {
@@ -112,7 +118,7 @@ export class Screen {
     this.#terminal.write('', () => {
       const modes = [...this.#modes].filter(([mode, isSet]) => extraModes.get(mode) !== isSet);
       const extra = modes.map(([mode, isSet]) => `\x1b[?${mode}${isSet ? 'h' : 'l'}`).join('');
-      const drawn = Buffer.from(this.#serializer.serialize({ scrollback }) + extra);
+      const drawn = Buffer.from(this.#serializer.serialize({ scrollback: scrollbackLines }) + extra);
       onSnapshot(Buffer.concat([drawn, this.#tail.subarray(incompleteTail(this.#tail))]));
     });
   }
@@ -126,7 +132,7 @@ export class Screen {
   }
 
   #keepTail(bytes: Uint8Array): void {
-    // Copied, so that the much larger buffers of the engine can be freed.
+    // Copy the tail, so that the much larger buffers of the engine can be freed.
     const joined = bytes.length >= tailBytes ? bytes : Buffer.concat([this.#tail, bytes]);
     this.#tail = joined.slice(Math.max(0, joined.length - tailBytes));
   }

@@ -3,28 +3,35 @@ import { LabError } from '../../../shared/errors.ts';
 import type { Engine } from '../../engines/engine.ts';
 import { valuesScript, writeValues } from './shell-hooks.ts';
 
-/** Variables that mean something to the shell. A value with such a name would break every command after it. */
-const shellsOwn = /^(?:PATH|HOME|IFS|PWD|TERM|LANG|E?UID|PPID|PS\d|PROMPT_COMMAND|(?:BASH|HIST|SHELL|LD_|LC_)\w*|_)$/;
+/**
+ * Variables that mean something to the shell. They are never shared, because overwriting one would break every later
+ * command.
+ */
+const reservedNames =
+  /^(?:PATH|HOME|IFS|PWD|TERM|LANG|E?UID|PPID|PS\d|PROMPT_COMMAND|(?:BASH|HIST|SHELL|LD_|LC_)\w*|_)$/;
 
-/** Variables that all shells of a lab have, e.g. `$token` of a walkthrough. */
+/**
+ * The variables that all shells of a lab share, e.g. a walkthrough's `$token`. They are written to a file in each node,
+ * which the shells read before each command.
+ */
 export class SharedValues {
-  /** By lab. A name that was shared before and no longer is has null. */
+  /** The variables, by lab. A name that was shared earlier and has been dropped has null, so that shells unset it. */
   readonly #values = new Map<string, ReadonlyMap<string, string | null>>();
-  /** By lab: the last write. They run in order, so that a node never ends with older values. */
-  readonly #writing = new Map<string, Promise<unknown>>();
+  /** The last write, by lab. Writes run in order, so that a node never ends up with older values. */
+  readonly #lastWrite = new Map<string, Promise<unknown>>();
 
   constructor(private readonly engine: Pick<Engine, 'exec'>) {}
 
-  /** Returns whether anything has changed. */
+  /** Replaces a lab's variables in memory. Returns whether anything has changed. */
   set(lab: string, values: ReadonlyMap<string, string>): boolean {
     const before = this.#values.get(lab) ?? new Map<string, null>();
     const next = new Map<string, string | null>([...before.keys()].map((name) => [name, null]));
-    for (const [name, value] of values) if (!shellsOwn.test(name)) next.set(name, value);
+    for (const [name, value] of values) if (!reservedNames.test(name)) next.set(name, value);
     this.#values.set(lab, next);
     return [...next].some(([name, value]) => before.get(name) !== value);
   }
 
-  /** Gives a node the present values of its lab, if that has any. @throws LabError if they cannot be written */
+  /** Writes the lab's current variables into a node, if there are any. @throws LabError if they cannot be written */
   write(lab: string, nodeId: string): Promise<void> {
     const write = async () => {
       const values = this.#values.get(lab);
@@ -33,8 +40,8 @@ export class SharedValues {
       const { exitCode, stderr } = await this.engine.exec(nodeId, writeValues, { timeout: 10_000, stdin });
       if (exitCode !== 0) throw new LabError('command/failed', stderr.trim() || `Exit code ${exitCode}.`);
     };
-    const writing = (this.#writing.get(lab) ?? Promise.resolve()).then(write, write);
-    this.#writing.set(lab, writing);
+    const writing = (this.#lastWrite.get(lab) ?? Promise.resolve()).then(write, write);
+    this.#lastWrite.set(lab, writing);
     return writing;
   }
 }

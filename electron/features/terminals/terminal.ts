@@ -10,19 +10,20 @@ import type { OnCommand } from './shell-commands.ts';
 import { Typist } from './typist.ts';
 
 /**
- * The program is paused while more than `high` bytes wait for the screen, and resumed below `low`. The effect of Ctrl-C
- * is only visible after these bytes, plus those buffered in the engine if the program is paused (measured: 1.4 MB with
- * Docker 20.10). The worst case are lines of one letter, which xterm processes at 6 MB/s (Node 20). `high` is more of
- * them than the scrollback holds, so most are dropped. Plain text that scrolls can wait up to `plain`, which is a whole
- * scrollback of wide lines: only then can any of it be dropped.
+ * Backpressure limits. The program is paused while more than `high` bytes wait for the screen, and resumed below `low`.
+ * The effect of Ctrl-C is only visible after these bytes, plus those buffered in the engine if the program is paused
+ * (measured: 1.4 MB with Docker 20.10). The worst case is lines of one letter, which xterm processes at 6 MB/s (Node
+ * 20). `high` holds more of them than the scrollback does, so most are dropped.
+ * For plain text that scrolls, the limit is `plain` instead, a whole scrollback of wide lines, because none of it can
+ * be dropped before that much is waiting.
  */
-const backlogLimits = { high: 1024 * 1024, plain: 2560 * 1024, low: 64 * 1024 } as const;
+const backlogLimitsBytes = { high: 1024 * 1024, plain: 2560 * 1024, low: 64 * 1024 } as const;
 
 /**
- * Bytes written to the screen at once. The rest waits until these are processed, since only then is it known how much
- * of it can be dropped.
+ * The most bytes that are written to the screen at once. The rest waits until these are processed, since only then is
+ * it known how much of it can be dropped.
  */
-const atOnceBytes = 32 * 1024;
+const maxInFlightBytes = 32 * 1024;
 
 /**
  * Resets what a program may have left on when it was killed: colours, mouse reports, bracketed paste, a hidden cursor.
@@ -43,8 +44,9 @@ export interface TerminalOptions {
 }
 
 /**
- * A terminal: one screen, shown on any number of pages. It stays when pages are closed or its node is restarted. Its
- * owner then starts a new shell in it (`run`).
+ * One terminal on a node: it connects a shell to a screen that any number of pages can show, with flow control between
+ * them. It outlives closed pages and restarts of its node, after which its owner starts a new shell in it with
+ * {@link run}.
  */
 export class Terminal {
   readonly terminalId: string;
@@ -54,7 +56,7 @@ export class Terminal {
   readonly typist: Typist;
   readonly #screen: Screen;
   readonly #backlog = new Backlog();
-  readonly #pace = new Pace(() => this.#passOn());
+  readonly #throttle = new Pace(() => this.#flush());
   readonly #feeds = new Set<Feed>();
   readonly #watchers = new Set<(info: TerminalInfo) => void>();
   #size: ScreenSize;
@@ -62,7 +64,7 @@ export class Terminal {
   #state: TerminalInfo['state'] = 'waiting';
   #shell: Attached | null = null;
   #isPaused = false;
-  #isPassingOn = false;
+  #isFlushing = false;
 
   constructor(options: TerminalOptions) {
     this.terminalId = options.terminalId;
@@ -97,7 +99,7 @@ export class Terminal {
     return this.#state;
   }
 
-  /** Calls back with the current state at once, then at each change. Returns a function that stops this. */
+  /** Calls back with the current state at once, then at each change. Returns a function that unsubscribes. */
   watch(onInfo: (info: TerminalInfo) => void): () => void {
     this.#watchers.add(onInfo);
     onInfo(this.info);
@@ -105,7 +107,8 @@ export class Terminal {
   }
 
   /**
-   * Connects a shell to the screen. `onEnd` is called when the shell ends by itself, with null if the connection broke.
+   * Connects a shell to the screen. `onEnd` is called when the shell exits by itself, with null if the connection
+   * broke.
    */
   run(shell: Attached, onEnd: (exitCode: number | null) => void): void {
     this.#shell = shell;
@@ -125,15 +128,15 @@ export class Terminal {
   }
 
   /**
-   * Prints a grey line below the previous output, e.g. why there is no shell. Terminals adjust this colour, unlike dim
-   * text, until it can be read.
+   * Prints a grey line below the previous output, e.g. why there is no shell. It is grey and not dim, because terminals
+   * adjust a colour's contrast to keep it readable, but not that of dim text.
    */
   printNotice(line: string): void {
     const leave = this.#screen.isAlternate ? leaveAlternate : '';
     this.#print(Buffer.from(`${leave}${resetModes}\r\n\x1b[90m${line}\x1b[0m\r\n`));
   }
 
-  /** Called when its node is down: keeps the screen until `run` is called. */
+  /** Call this when the node is down. The screen stays as it is until {@link run} is called. */
   waitForNode(): void {
     this.#state = 'waiting';
     this.#notify();
@@ -145,17 +148,17 @@ export class Terminal {
     this.#feeds.add(feed);
     this.#screen.snapshot((snapshot) => {
       feed.begin(snapshot);
-      this.#passOn();
+      this.#flush();
     });
     return {
       write: (bytes) => this.#write(bytes),
       ack: (byteCount) => {
         feed.ack(byteCount);
-        this.#passOn();
+        this.#flush();
       },
       detach: () => {
         this.#feeds.delete(feed);
-        this.#passOn();
+        this.#flush();
       },
     };
   }
@@ -167,7 +170,7 @@ export class Terminal {
     await this.#shell?.resize(size.cols, size.rows);
   }
 
-  /** Ends the shell with everything in it, and the streams of all pages. */
+  /** Kills the shell with everything in it, and ends the streams of all pages. */
   async close(error: WireError | null): Promise<void> {
     if (this.#state === 'closed') return;
     this.#state = 'closed';
@@ -175,12 +178,12 @@ export class Terminal {
     this.#shell = null;
     this.typist.end();
     this.#notify();
-    this.#isPassingOn = true;
-    while (this.#passOnPiece());
+    this.#isFlushing = true;
+    while (this.#flushPiece());
     for (const feed of this.#feeds) feed.finish(error);
     this.#feeds.clear();
     this.#watchers.clear();
-    // Close it after the snapshots that pages still wait for.
+    // Close the screen only after the snapshots that pages are still waiting for.
     this.#screen.snapshot(() => this.#screen.close());
     await shell?.kill();
   }
@@ -193,29 +196,30 @@ export class Terminal {
   #print(bytes: Uint8Array): void {
     if (this.#state === 'closed') return;
     this.#backlog.push(bytes);
-    this.#pace.arrived();
-    this.#passOn();
+    this.#throttle.arrived();
+    this.#flush();
   }
 
-  /** Passes on waiting output, as fast as the screen and all pages can take it. */
-  #passOn(): void {
-    // A page can acknowledge synchronously, which calls this again before the next page has got its piece.
-    if (this.#isPassingOn) return;
-    this.#isPassingOn = true;
-    while (!this.#lags && (this.#screen.pendingBytes === 0 || this.#waitingBytes <= atOnceBytes)) {
+  /** Sends waiting output to the screen and all pages, as fast as they can take it. */
+  #flush(): void {
+    // Guard against re-entry: a page can acknowledge synchronously, which calls this again before the next page has
+    // received its piece.
+    if (this.#isFlushing) return;
+    this.#isFlushing = true;
+    while (!this.#isAnyFeedLagging && (this.#screen.pendingBytes === 0 || this.#waitingBytes <= maxInFlightBytes)) {
       this.#backlog.dropOld(this.#screen.keptLines);
-      if (this.#isFlooded || !this.#passOnPiece()) break;
+      if (this.#isFlooded || !this.#flushPiece()) break;
     }
-    this.#isPassingOn = false;
+    this.#isFlushing = false;
     this.#pauseIfNeeded();
   }
 
-  /** Passes on one piece of output; false if there is none. */
-  #passOnPiece(): boolean {
+  /** Sends one piece of output to the screen and all pages. Returns false if there is none. */
+  #flushPiece(): boolean {
     const piece = this.#backlog.take();
     if (!piece) return false;
-    this.#pace.shown(piece.length);
-    this.#screen.write(piece, () => this.#passOn());
+    this.#throttle.shown(piece.length);
+    this.#screen.write(piece, () => this.#flush());
     for (const feed of this.#feeds) feed.push(piece);
     return true;
   }
@@ -224,24 +228,24 @@ export class Terminal {
     return this.#backlog.bytes + this.#screen.pendingBytes;
   }
 
-  /** Whether the next piece should wait, because it may be dropped soon. */
+  /** Whether the next piece should be held back, because output is flooding and it may be dropped soon. */
   get #isFlooded(): boolean {
-    return this.#pace.holds && !this.#isPaused && this.#canDrop;
+    return this.#throttle.holds && !this.#isPaused && this.#canDrop;
   }
 
   get #canDrop(): boolean {
     return this.#backlog.beginsPlain && this.#screen.scrolls;
   }
 
-  get #lags(): boolean {
+  get #isAnyFeedLagging(): boolean {
     return [...this.#feeds].some((feed) => feed.lags);
   }
 
   /** Pauses the program while too much output waits. */
   #pauseIfNeeded(): void {
     if (!this.#shell) return;
-    const high = this.#canDrop ? backlogLimits.plain : backlogLimits.high;
-    const shouldPause = this.#backlog.bytes > (this.#isPaused ? backlogLimits.low : high);
+    const high = this.#canDrop ? backlogLimitsBytes.plain : backlogLimitsBytes.high;
+    const shouldPause = this.#backlog.bytes > (this.#isPaused ? backlogLimitsBytes.low : high);
     if (shouldPause === this.#isPaused) return;
     this.#isPaused = shouldPause;
     if (shouldPause) this.#shell.pause();

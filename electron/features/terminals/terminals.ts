@@ -13,20 +13,20 @@ import { hookEnvironment } from './shell-hooks.ts';
 import { Terminal } from './terminal.ts';
 
 /** A login shell, so that it reads the profile of the node. */
-const shell = ['bash', '-l'];
+const shellArgv = ['bash', '-l'];
 
 /**
- * Exit codes of a shell whose node has ended (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the node as
- * running.
+ * The exit codes of a shell whose node has stopped (128 + SIGHUP, SIGKILL, SIGTERM). The engine may still report the
+ * node as running.
  */
-const codesOfDeadNodes: readonly (number | null)[] = [null, 129, 137, 143];
+const deadNodeExitCodes: readonly (number | null)[] = [null, 129, 137, 143];
 
 const environment = { TERM: 'xterm-256color', COLORTERM: 'truecolor', LANG: 'C.UTF-8', ...hookEnvironment };
 
 export interface OpenTerminal extends ScreenSize {
   readonly lab: string;
   readonly node: string;
-  /** Chosen by the page. The same lab, node and key lead to the same shell again. */
+  /** An identifier chosen by the page. The same lab, node and key lead to the same shell again. */
   readonly key: string;
 }
 
@@ -36,8 +36,8 @@ type OnEntered = (lab: string, node: string, text: string) => void;
 type TerminalEngine = Pick<Engine, 'list' | 'attach' | 'exec' | 'events'>;
 
 /**
- * The terminals of all labs. They stay when pages are closed or their nodes are restarted, until they are closed, their
- * shell exits, or their node is removed.
+ * The registry of the terminals in all labs. A terminal survives closed pages and restarts of its node, after which it
+ * gets a new shell. It ends when it is closed, its shell exits, or its node is removed.
  */
 export class Terminals {
   readonly shells: LabShells;
@@ -52,10 +52,13 @@ export class Terminals {
   constructor(deps: { readonly engine: TerminalEngine; readonly onEntered?: OnEntered }) {
     this.#onEntered = deps.onEntered;
     this.#engine = deps.engine;
-    this.shells = new LabShells(deps.engine, (lab) => this.#of(lab));
+    this.shells = new LabShells(deps.engine, (lab) => this.#listByLab(lab));
   }
 
-  /** @throws LabError 'input/unknown' if there is no such node, 'engine/unreachable' */
+  /**
+   * Opens a terminal, or returns the existing one with the same lab, node and key.
+   * @throws LabError 'input/unknown' if there is no such node, 'engine/unreachable'
+   */
   async open(request: OpenTerminal): Promise<TerminalInfo> {
     const key = JSON.stringify([request.lab, request.node, request.key]);
     let opening = this.#opening.get(key);
@@ -71,15 +74,15 @@ export class Terminals {
   }
 
   list(lab: string): readonly TerminalInfo[] {
-    return this.#of(lab).map((terminal) => terminal.info);
+    return this.#listByLab(lab).map((terminal) => terminal.info);
   }
 
-  /** @throws LabError 'input/unknown' */
+  /** Subscribes to a terminal's state and title. @throws LabError 'input/unknown' */
   watch(terminalId: string, onInfo: (info: TerminalInfo) => void): () => void {
     return this.#find(terminalId).watch(onInfo);
   }
 
-  /** @throws LabError 'input/unknown' */
+  /** Attaches a page to a terminal's input and output. @throws LabError 'input/unknown' */
   attach(terminalId: string, sink: TerminalSink): TerminalSource {
     return this.#find(terminalId).attach(sink);
   }
@@ -88,16 +91,16 @@ export class Terminals {
     await this.#find(terminalId).resize(size);
   }
 
-  /** The command in the foreground, if there is one. */
+  /** Returns whether a command is running in the foreground of a terminal, and which. */
   async busy(terminalId: string): Promise<{ busy: boolean; command: string }> {
     const terminal = this.#find(terminalId);
     if (terminal.state !== 'open') return { busy: false, command: '' };
-    const node = await this.#node(terminal.lab, terminal.node);
+    const node = await this.#requireNode(terminal.lab, terminal.node);
     const command = await foregroundCommand(this.#engine, node.id, terminalId);
     return { busy: command !== '', command };
   }
 
-  /** Ends the shell and everything in it. Succeeds if the terminal is already closed. */
+  /** Kills the shell and everything in it. Succeeds if the terminal is already closed. */
   async close(terminalId: string): Promise<void> {
     await this.#byId.get(terminalId)?.close(null);
   }
@@ -106,24 +109,27 @@ export class Terminals {
    * Closes all terminals of a lab or of one node, without waiting until they have ended. Returns how many there were.
    */
   closeAll(lab: string, node?: string): number {
-    const terminals = this.#of(lab).filter((terminal) => node === undefined || terminal.node === node);
+    const terminals = this.#listByLab(lab).filter((terminal) => node === undefined || terminal.node === node);
     for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
     return terminals.length;
   }
 
   /**
    * Keeps the terminals of a lab open while its nodes are replaced by new ones with the same names. Returns a function
-   * that ends this.
+   * that releases the hold.
    */
   hold(lab: string): () => void {
     this.#beingReplaced.add(lab);
     return () => {
       this.#beingReplaced.delete(lab);
-      for (const terminal of this.#of(lab)) if (terminal.state === 'waiting') void this.#restart(terminal);
+      for (const terminal of this.#listByLab(lab)) if (terminal.state === 'waiting') void this.#restart(terminal);
     };
   }
 
-  /** Called when an engine was found: follows its events, and starts shells in the terminals that wait. */
+  /**
+   * Call this when an engine was found. It subscribes to the engine's events, and starts shells in the waiting
+   * terminals.
+   */
   engineReady(): void {
     if (this.#byId.size === 0) return;
     // The previous engine is gone, so its events have ended or are about to.
@@ -132,14 +138,14 @@ export class Terminals {
     for (const terminal of this.#byId.values()) if (terminal.state === 'waiting') void this.#restart(terminal);
   }
 
-  /** Ends all shells when the backend ends. */
+  /** Kills all shells when the backend shuts down. */
   async dispose(): Promise<void> {
     this.#events?.abort();
     await Promise.allSettled([...this.#byId.values()].map((terminal) => terminal.close(null)));
   }
 
   async #create({ lab, node, key, cols, rows }: OpenTerminal): Promise<Terminal> {
-    await this.#node(lab, node);
+    await this.#requireNode(lab, node);
     const terminal: Terminal = new Terminal({
       terminalId: randomUUID(),
       key,
@@ -170,12 +176,12 @@ export class Terminals {
 
   /** Starts a shell if the node is running. Otherwise the terminal keeps waiting. */
   async #start(terminal: Terminal): Promise<void> {
-    const node = await this.#node(terminal.lab, terminal.node);
+    const node = await this.#requireNode(terminal.lab, terminal.node);
     if (node.state !== 'running' || terminal.state !== 'waiting') return;
     const size = terminal.size;
     let attached: Attached;
     try {
-      attached = await this.#engine.attach(node.id, shell, {
+      attached = await this.#engine.attach(node.id, shellArgv, {
         tty: true,
         ...size,
         environment: { ...environment, [terminalVariable]: terminal.terminalId },
@@ -186,21 +192,25 @@ export class Terminals {
     }
     // In the meantime the terminal was closed, or another event has started a shell.
     if (terminal.state !== 'waiting') return await attached.kill();
-    terminal.run(attached, (exitCode) => void this.#ended(terminal, node.since, exitCode));
+    terminal.run(attached, (exitCode) => void this.#onShellExit(terminal, node.since, exitCode));
     this.shells.opened(terminal, node.id);
     if (terminal.size !== size) await attached.resize(terminal.size.cols, terminal.size.rows);
   }
 
-  /** Called when a shell has ended, by itself or because its node has ended. */
-  async #ended(terminal: Terminal, startedAt: number | null, exitCode: number | null): Promise<void> {
+  /**
+   * Handles the exit of a shell: closes the terminal if the user ended the shell or the node is gone, and otherwise
+   * waits for the node to start again.
+   */
+  async #onShellExit(terminal: Terminal, startedAt: number | null, exitCode: number | null): Promise<void> {
     const { nodes, missing } = await this.#engine.list(terminal.lab);
     const node = nodes.find((candidate) => candidate.node === terminal.node);
     const isGone = node === undefined && missing.length === 0 && !this.#beingReplaced.has(terminal.lab);
     const isSameRun = node?.state === 'running' && node.since === startedAt;
-    if (isGone || (isSameRun && !codesOfDeadNodes.includes(exitCode))) return terminal.close(null);
+    if (isGone || (isSameRun && !deadNodeExitCodes.includes(exitCode))) return terminal.close(null);
     terminal.waitForNode();
     terminal.printNotice(`The shell ended because ${terminal.node} stopped. A new one opens when it starts.`);
-    // An engine lists a node as running until it has cleaned up, and would print its own error in place of a shell.
+    // Check that the node responds: an engine lists a dead node as running until it has cleaned up, and would print its
+    // own error in place of a shell.
     if (isSameRun && !(await this.#responds(node.id))) return;
     await this.#restart(terminal);
   }
@@ -218,8 +228,8 @@ export class Terminals {
       await this.#start(terminal);
     } catch (thrown) {
       const error = toWireError(thrown);
-      // Keep waiting if there is no engine (`engineReady` tries again) or if the node is being replaced (the new node's
-      // start does).
+      // Keep waiting if there is no engine (`engineReady` tries again), or if the node is being replaced (the new
+      // node's start event tries again).
       if (error.code !== 'engine/unreachable' && !this.#beingReplaced.has(terminal.lab)) await terminal.close(error);
       return;
     }
@@ -239,7 +249,7 @@ export class Terminals {
 
   #onEvent(event: EngineEvent): void {
     if (event.kind !== 'node') return;
-    const terminals = this.#of(event.lab).filter((terminal) => terminal.node === event.name);
+    const terminals = this.#listByLab(event.lab).filter((terminal) => terminal.node === event.name);
     if (event.action === 'destroy' && !this.#beingReplaced.has(event.lab))
       for (const terminal of terminals) void terminal.close(null).catch(() => undefined);
     if (['start', 'unpause', 'reachable'].includes(event.action))
@@ -252,7 +262,7 @@ export class Terminals {
     });
   }
 
-  #of(lab: string): Terminal[] {
+  #listByLab(lab: string): Terminal[] {
     return [...this.#byId.values()].filter((terminal) => terminal.lab === lab);
   }
 
@@ -262,7 +272,7 @@ export class Terminals {
     return terminal;
   }
 
-  async #node(lab: string, node: string): Promise<FoundNode> {
+  async #requireNode(lab: string, node: string): Promise<FoundNode> {
     const { nodes, missing } = await this.#engine.list(lab);
     const found = nodes.find((candidate) => candidate.node === node);
     if (found) return found;
@@ -271,7 +281,7 @@ export class Terminals {
   }
 }
 
-/** A function, since TypeScript would otherwise assume that an earlier check of the state still holds. */
+/** This is a function, since TypeScript would otherwise assume that an earlier check of the state still holds. */
 function isOpen(terminal: Terminal): boolean {
   return terminal.state === 'open';
 }

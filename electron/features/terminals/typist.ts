@@ -3,7 +3,7 @@ import { keysFor } from '../../../shared/walkthrough/terminal-keys.ts';
 import { ShellCommands, type CommandEnd, type OnCommand } from './shell-commands.ts';
 
 export interface TypeOptions {
-  /** Milliseconds, after which the command gets Ctrl-C. */
+  /** The milliseconds after which the command is interrupted with Ctrl-C. */
   readonly timeout: number;
   readonly signal: AbortSignal;
 }
@@ -17,7 +17,9 @@ interface Typing {
   readonly finish: (status: number | null) => void;
 }
 
-/** The commands of one shell: reports those that the user types, and types others for them. */
+/**
+ * Types commands into one shell on the user's behalf, for walkthroughs, and reports the commands that the user types.
+ */
 export class Typist {
   readonly commands: ShellCommands;
   #typing: Typing | null = null;
@@ -44,8 +46,8 @@ export class Typist {
     return this.#typing === null && this.commands.isIdle;
   }
 
-  /** Types lines at the prompt, and resolves at the next one. @throws LabError 'cancelled' */
-  type(text: string, { timeout, signal }: TypeOptions): Promise<TypedResult> {
+  /** Types lines at the prompt, and resolves with their result at the next prompt. @throws LabError 'cancelled' */
+  type(text: string, { timeout: timeoutMs, signal }: TypeOptions): Promise<TypedResult> {
     return new Promise((resolve, reject) => {
       const cancelled = new LabError('cancelled', 'Cancelled.');
       if (signal.aborted) return reject(cancelled);
@@ -61,7 +63,7 @@ export class Typist {
         if (signal.aborted) reject(cancelled);
         else resolve({ ...joined(ends, null), timedOut: true });
       };
-      const timer = setTimeout(interrupt, timeout);
+      const timer = setTimeout(interrupt, timeoutMs);
       signal.addEventListener('abort', interrupt);
       const finish = (status: number | null) => {
         stop();
@@ -72,14 +74,17 @@ export class Typist {
     });
   }
 
-  /** Called when the shell has ended. */
+  /** Call this when the shell has exited. */
   end(): void {
     this.commands.end();
     this.#typing?.finish(null);
   }
 }
 
-/** Several commands as one. @param status the shell's afterwards, which is all that a syntax error leaves */
+/**
+ * Combines the results of several commands into one, with the first failure's exit code.
+ * @param status the shell's exit status afterwards, which is the only trace of a syntax error
+ */
 export function joined(ends: readonly CommandEnd[], status: number | null): CommandEnd {
   const outputs = ends.map(({ output }) => output);
   const failed = ends.find(({ exitCode }) => exitCode !== 0);

@@ -1,19 +1,21 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-// Names in a node or on Linux need not be UTF-8, so these paths are bytes. Latin-1 has one character for each byte.
-const text = (path: Buffer) => path.toString('latin1');
-const bytes = (path: string) => Buffer.from(path, 'latin1');
+// Path functions for paths as bytes, since file names in a node or on Linux need not be UTF-8. Latin-1 has one
+// character for each byte, so a path survives the trip through the string functions of `node:path`.
+const toLatin1 = (path: Buffer) => path.toString('latin1');
+const fromLatin1 = (path: string) => Buffer.from(path, 'latin1');
 
-/** The path of a name in a folder. */
+/** Returns the path of a name in a folder. */
 export const inFolder = (folder: Buffer, name: Buffer | string): Buffer =>
-  bytes(join(text(folder), text(Buffer.from(name))));
+  fromLatin1(join(toLatin1(folder), toLatin1(Buffer.from(name))));
 
-/** The folder that a path is in. */
-export const folderOf = (path: Buffer): Buffer => bytes(dirname(text(path)));
+/** Returns the folder that contains a path. */
+export const folderOf = (path: Buffer): Buffer => fromLatin1(dirname(toLatin1(path)));
 
-/** A path that exists, without links. */
+/** Resolves the symbolic links in a path, which must exist. */
 export const realPath = (path: Buffer): Buffer => realpathSync.native(path, 'buffer');
 
-/** A path without links in its folder. Its last name is kept, and need not exist. */
-export const inRealFolder = (path: Buffer): Buffer => inFolder(realPath(folderOf(path)), bytes(basename(text(path))));
+/** Resolves the symbolic links in a path's folder. The last name stays as it is, and need not exist. */
+export const inRealFolder = (path: Buffer): Buffer =>
+  inFolder(realPath(folderOf(path)), fromLatin1(basename(toLatin1(path))));

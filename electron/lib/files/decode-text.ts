@@ -11,12 +11,12 @@ export interface PlainText {
  * @throws Error with the reason if it is not text, or in another encoding
  */
 export function decodeText(bytes: Uint8Array): PlainText {
-  const encoding = unicodeOf(bytes);
+  const encoding = detectUnicodeEncoding(bytes);
   const unicode = decodeUnicode(bytes, encoding);
   const text = plainLines(unicode ?? decodeWindows(bytes));
   if (text.includes('\0')) throw new Error('it is not a text file');
   if (unicode !== null) return { text, note: null };
-  const line = text.split('\n').findIndex((one) => foreign.test(one));
+  const line = text.split('\n').findIndex((one) => nonAscii.test(one));
   const sample = /\S*[\u0080-\uffff]\S*/.exec(text)?.[0].slice(0, 40);
   const note = `It is not in UTF-8, so it was read as Windows-1252: "${sample}" in line ${line + 1}. If this is wrong, save the file as UTF-8.`;
   return { text, note };
@@ -27,13 +27,13 @@ export function plainLines(text: string): string {
   return text.replace(/^\ufeff/, '').replaceAll(/\r\n?/g, '\n');
 }
 
-const foreign = /[\u0080-\uffff]/;
+const nonAscii = /[\u0080-\uffff]/;
 
 /**
- * UTF-16 without a byte order mark has a zero in almost every other byte, because the keywords of all our files are
- * ASCII.
+ * Detects UTF-16 by its byte order mark, or else by a zero in almost every other byte, which works because the keywords
+ * of all Quorate's files are ASCII. Anything else is taken for UTF-8.
  */
-function unicodeOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+function detectUnicodeEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const [first, second] = bytes;
   if (first === 0xff && second === 0xfe) return 'utf-16le';
   if (first === 0xfe && second === 0xff) return 'utf-16be';
@@ -53,30 +53,32 @@ function decodeUnicode(bytes: Uint8Array, encoding: string): string | null {
 }
 
 /**
- * Bytes 0x80 to 0x9f of Windows-1252. The other bytes are those of Latin-1. Some versions of Node decode these as
- * Latin-1, too.
+ * The characters for bytes 0x80 to 0x9f of Windows-1252. Its other bytes are those of Latin-1. The table is needed
+ * because some versions of Node decode these bytes as Latin-1 too.
  */
-const special = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
+const windows1252Extras = '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ';
 
 /**
- * In languages that use Windows-1252, there are hardly ever three different characters in a row that are not ASCII. In
- * Cyrillic, Greek or Asian text almost every word has them. Five bytes have no meaning.
+ * Matches text that is probably not Windows-1252. Languages that use it hardly ever have three different non-ASCII
+ * characters in a row, whereas almost every Cyrillic, Greek or Asian word does. It also matches the five bytes that
+ * Windows-1252 does not define.
  */
-const otherEncoding = /(?!(.)\1\1)[^\u0000-\u007f]{3}|[\u0080-\u009f]/;
+const otherEncodingPattern = /(?!(.)\1\1)[^\u0000-\u007f]{3}|[\u0080-\u009f]/;
 
 function decodeWindows(bytes: Uint8Array): string {
-  const loose = new TextDecoder().decode(bytes);
-  const broken = loose.split('\ufffd').length - 1;
-  // Most of it is UTF-8, e.g. because two files were joined.
-  if (loose.replaceAll(/[\u0000-\u007f\ufffd]/g, '').length >= broken) throw notUnicode(loose, /\ufffd/);
+  const lossyUtf8 = new TextDecoder().decode(bytes);
+  const invalidCount = lossyUtf8.split('\ufffd').length - 1;
+  // Refuse a file that is mostly valid UTF-8, e.g. because two files with different encodings were joined.
+  if (lossyUtf8.replaceAll(/[\u0000-\u007f\ufffd]/g, '').length >= invalidCount)
+    throw createEncodingError(lossyUtf8, /\ufffd/);
   const text = Buffer.from(bytes)
     .toString('latin1')
-    .replaceAll(/[\u0080-\u009f]/g, (letter) => special.charAt(letter.charCodeAt(0) - 0x80));
-  if (otherEncoding.test(text)) throw notUnicode(text, otherEncoding);
+    .replaceAll(/[\u0080-\u009f]/g, (letter) => windows1252Extras.charAt(letter.charCodeAt(0) - 0x80));
+  if (otherEncodingPattern.test(text)) throw createEncodingError(text, otherEncodingPattern);
   return text;
 }
 
-function notUnicode(text: string, reason: RegExp): Error {
+function createEncodingError(text: string, reason: RegExp): Error {
   const line = text.split(/\r\n?|\n/).findIndex((one) => reason.test(one));
   return new Error(`line ${line + 1} is not in UTF-8. Save the file as UTF-8`);
 }

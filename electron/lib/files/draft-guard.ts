@@ -1,43 +1,49 @@
 import { spawn } from 'node:child_process';
 
-/** The shell reads further lines from its input, and runs this when that closes. */
-const atEnd = `from= to=
+/**
+ * The shell's first input. It reads further lines from its stdin, and runs this trap when that closes, i.e. when this
+ * process dies.
+ */
+const exitTrapScript = `from= to=
 trap '[ -z "$from" ] || cat -- "$from" >"$to"; for folder; do rm -rf -- "$folder"; done' EXIT
 `;
 
-const quoted = (path: Buffer) => `'${path.toString('latin1').replaceAll("'", "'\\''")}'`;
+const quotePath = (path: Buffer) => `'${path.toString('latin1').replaceAll("'", "'\\''")}'`;
 
-/** A shell that clears up after this process if that is killed. Windows has none, so there this does nothing. */
+/**
+ * A watchdog shell that cleans up if this process is killed while it writes files through `Drafts`: it completes an
+ * interrupted copy, and removes the draft folders. Windows has no `/bin/sh`, so there it does nothing.
+ */
 export class DraftGuard {
   readonly #shell = spawn('/bin/sh', [], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
 
   constructor() {
     this.#shell.on('error', () => undefined).unref();
-    this.#shell.stdin.on('error', () => undefined).write(atEnd);
+    this.#shell.stdin.on('error', () => undefined).write(exitTrapScript);
   }
 
-  /** It will remove this folder. */
+  /** Makes the shell remove this folder if this process dies. */
   remove(folder: Buffer): void {
-    this.#tell(`set -- "$@" ${quoted(folder)}`);
+    this.#sendLine(`set -- "$@" ${quotePath(folder)}`);
   }
 
-  /** It will write `from` over `to`, unless `work` has ended. */
+  /** Runs `work`. If this process dies meanwhile, the shell copies `from` over `to`. */
   completing(from: Buffer, to: Buffer, work: () => void): void {
-    this.#tell(`from=${quoted(from)} to=${quoted(to)}`);
+    this.#sendLine(`from=${quotePath(from)} to=${quotePath(to)}`);
     try {
       work();
     } finally {
-      this.#tell('from=');
+      this.#sendLine('from=');
     }
   }
 
-  /** Ends it without any effect. */
+  /** Kills the shell, without any cleanup. */
   dismiss(): void {
     this.#shell.kill('SIGKILL');
     this.#shell.stdin.destroy();
   }
 
-  #tell(line: string): void {
+  #sendLine(line: string): void {
     this.#shell.stdin.write(`${line}\n`, 'latin1');
   }
 }

@@ -5,7 +5,7 @@ import { isAlive } from '../is-alive.ts';
 import { folderOf, inFolder, inRealFolder, realPath } from './byte-paths.ts';
 import { DraftGuard } from './draft-guard.ts';
 
-const prefix = '.quorate-cp-';
+const workFolderPrefix = '.quorate-cp-';
 
 interface Draft {
   readonly draft: Buffer;
@@ -14,22 +14,26 @@ interface Draft {
 }
 
 /**
- * Writes files of the user so that each is whole or untouched, also after a full disk or `kill -9`: first as drafts in
- * a hidden folder beside them. A file that exists keeps its mode, its owner and its other names. All methods throw the
- * errors of `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
+ * Writes the user's files atomically, so that each is either complete or untouched, even after a full disk or
+ * `kill -9`. The content is first written to drafts in a hidden folder beside the targets, and {@link commit} moves
+ * them into place. An existing file keeps its mode, its owner and its hard links. All methods throw the errors of
+ * `node:fs`. `resources/node-programs/receive-files.pl` does the same in a node.
  */
 export class Drafts {
   readonly #drafts: Draft[] = [];
-  /** By the folder that they are in. */
+  /** The hidden folders with the drafts, by their parent folder. */
   readonly #workFolders = new Map<string, Buffer>();
-  #started: DraftGuard | null = null;
+  #startedGuard: DraftGuard | null = null;
 
-  /** Where to create what will be at `path`. That must be free, or for a link have a file or a link. */
+  /**
+   * Returns the draft path for a new file or symbolic link. `path` must not exist, except that a link may replace a
+   * file or a link.
+   */
   ofNew(path: Buffer, { isLink = false } = {}): Buffer {
     return this.#add(folderOf(path), path, isLink);
   }
 
-  /** Where to write the new contents of a regular file, or of the one that a link leads to. */
+  /** Returns the draft path for the new contents of a regular file, or of the file that a symbolic link leads to. */
   ofExisting(path: Buffer): Buffer {
     fs.accessSync(path, fs.constants.W_OK);
     const real = realPath(path);
@@ -37,22 +41,24 @@ export class Drafts {
       return this.#add(folderOf(real), real, false);
     } catch (error) {
       if (!hasCode(error, 'EACCES', 'EPERM', 'EROFS')) throw error;
-      // `/tmp` can be kept in memory.
+      // The file's folder is not writable. Use `/var/tmp` on Linux, because `/tmp` can be in memory.
       return this.#add(Buffer.from(process.platform === 'linux' ? '/var/tmp' : tmpdir()), real, false);
     }
   }
 
-  /** Takes a file that the caller has written itself as the draft of `path`, which has no links. */
+  /**
+   * Registers a file that the caller has written itself as the draft of `path`, which must contain no symbolic links.
+   */
   adopt(draft: Buffer, path: Buffer): void {
     this.#drafts.push({ draft, path, isLink: false });
   }
 
-  /** For the last draft, if it could not be created. */
+  /** Unregisters the most recent draft, if it could not be created. */
   forget(draft: Buffer): void {
     if (this.#drafts.at(-1)?.draft === draft) this.#drafts.pop();
   }
 
-  /** Puts all drafts in their places. Links come last, so that nothing is written through one of them. */
+  /** Moves all drafts to their targets. Symbolic links come last, so that nothing is written through one of them. */
   place(): void {
     for (const { draft, path, isLink } of this.#drafts.toSorted((a, b) => Number(a.isLink) - Number(b.isLink))) {
       const old = fs.lstatSync(path, { throwIfNoEntry: false });
@@ -62,34 +68,34 @@ export class Drafts {
     }
   }
 
-  /** Removes the drafts that are left. Must always be called. */
+  /** Removes the remaining drafts. Must always be called. */
   close(): void {
     try {
       for (const folder of this.#workFolders.values()) removeTree(folder);
     } finally {
-      this.#started?.dismiss();
+      this.#startedGuard?.dismiss();
     }
   }
 
   get #guard(): DraftGuard {
-    return (this.#started ??= new DraftGuard());
+    return (this.#startedGuard ??= new DraftGuard());
   }
 
   #add(folder: Buffer, path: Buffer, isLink: boolean): Buffer {
     const key = folder.toString('latin1');
-    const work = this.#workFolders.get(key) ?? this.#makeWorkFolder(folder);
-    this.#workFolders.set(key, work);
-    const draft = inFolder(work, String(this.#drafts.length));
+    const workFolder = this.#workFolders.get(key) ?? this.#makeWorkFolder(folder);
+    this.#workFolders.set(key, workFolder);
+    const draft = inFolder(workFolder, String(this.#drafts.length));
     this.#drafts.push({ draft, path, isLink });
     return draft;
   }
 
   #makeWorkFolder(folder: Buffer): Buffer {
-    const work = inFolder(folder, `${prefix}${process.pid}-${randomBytes(4).toString('hex')}`);
-    this.#guard.remove(work);
-    fs.mkdirSync(work, 0o700);
+    const workFolder = inFolder(folder, `${workFolderPrefix}${process.pid}-${randomBytes(4).toString('hex')}`);
+    this.#guard.remove(workFolder);
+    fs.mkdirSync(workFolder, 0o700);
     removeAbandoned(folder);
-    return work;
+    return workFolder;
   }
 
   #writeInPlace(draft: Buffer, path: Buffer): void {
@@ -97,8 +103,8 @@ export class Drafts {
     withFile(draft, fs.constants.O_RDONLY, (from) =>
       withFile(path, fs.constants.O_WRONLY, (to) => {
         const [{ size }, old] = [fs.fstatSync(from), fs.fstatSync(to)];
-        // Node cannot reserve room. The holes of a sparse file need some, and so does the new end, which is therefore
-        // written first.
+        // Node cannot preallocate space. Check that there is enough for the holes of a sparse file, and write the new
+        // end first, so that a full disk fails before old content is overwritten.
         const { bavail, bsize } = fs.statfsSync(path);
         if (old.blocks * 512 < old.size && bavail * bsize < size - old.blocks * 512)
           throw refusal(path, 'No space left on device', 'ENOSPC');
@@ -119,8 +125,10 @@ export class Drafts {
 }
 
 /**
- * Like `writeFile`, but with {@link Drafts}. A link is written through, and a device or a pipe is written to.
- * @param mode of a new file @throws the errors of `node:fs`
+ * Like `writeFile`, but atomic, through {@link Drafts}. A symbolic link is written through, and a device or a pipe is
+ * written to directly.
+ * @param mode the mode of a new file
+ * @throws the errors of `node:fs`
  */
 export async function replaceFile(
   path: string,
@@ -142,7 +150,7 @@ export async function replaceFile(
   }
 }
 
-/** An error like those of `node:fs`. */
+/** Creates an error like those of `node:fs`, with a `code`. */
 export const refusal = (path: Buffer, why: string, code = 'EINVAL'): Error =>
   Object.assign(new Error(`${path.toString()}: ${why}`), { code });
 
@@ -150,19 +158,21 @@ export const refusal = (path: Buffer, why: string, code = 'EINVAL'): Error =>
 export const hasCode = (error: unknown, ...codes: readonly string[]): boolean =>
   codes.includes((error as NodeJS.ErrnoException).code ?? '');
 
-/** A write can be short, e.g. just before the disk is full. */
+/** Writes all bytes at a position. It loops because a write can be short, e.g. just before the disk is full. */
 export function writeAt(fd: number, bytes: Uint8Array, position: number): void {
   for (let at = 0; at < bytes.length;) at += fs.writeSync(fd, bytes, at, bytes.length - at, position + at);
 }
 
 /**
- * False if the file has to stay the same file: for its other names, its owner, its folder, or because it is mounted.
+ * Renames a draft over an existing file, with that file's owner and mode. Returns false if the file has to be
+ * overwritten in place instead: it has hard links, its owner cannot be set, its folder is not writable, or it is a
+ * mount point.
  */
 function renameOver(draft: Buffer, path: Buffer, old: fs.Stats): boolean {
   if (old.nlink > 1) return false;
   try {
-    const own = fs.statSync(draft);
-    if (own.uid !== old.uid || own.gid !== old.gid) fs.chownSync(draft, old.uid, old.gid);
+    const draftStats = fs.statSync(draft);
+    if (draftStats.uid !== old.uid || draftStats.gid !== old.gid) fs.chownSync(draft, old.uid, old.gid);
     fs.chmodSync(draft, old.mode & 0o7777);
     fs.renameSync(draft, path);
     return true;
@@ -193,15 +203,17 @@ function copyRange(from: number, to: number, start: number, end: number): void {
 
 const removeTree = (path: Buffer) => fs.rmSync(path, { recursive: true, force: true });
 
-/** For when the guard could not: on Windows, or after a power failure. */
+/** Removes the draft folders of dead processes, which the guard could not: on Windows, or after a power failure. */
 function removeAbandoned(folder: Buffer): void {
   try {
     for (const name of fs.readdirSync(folder)) {
-      const owner = name.startsWith(prefix) ? /^(\d+)-/.exec(name.slice(prefix.length))?.[1] : undefined;
-      if (owner !== undefined && !isAlive(Number(owner))) removeTree(inFolder(folder, name));
+      const ownerPid = name.startsWith(workFolderPrefix)
+        ? /^(\d+)-/.exec(name.slice(workFolderPrefix.length))?.[1]
+        : undefined;
+      if (ownerPid !== undefined && !isAlive(Number(ownerPid))) removeTree(inFolder(folder, name));
     }
   } catch (error) {
-    // The folder cannot be listed, or the drafts are those of another user.
+    // Ignore a folder that cannot be listed, and the drafts of another user.
     if (!hasCode(error, 'EACCES', 'EPERM')) throw error;
   }
 }

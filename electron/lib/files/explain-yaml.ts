@@ -1,35 +1,35 @@
 /* oxlint-disable quorate/own-words -- the messages are those of the package yaml */
 import type { YAMLError } from 'yaml';
 
-/** A mistake in the syntax of YAML. */
+/** A YAML syntax error, explained for users. */
 export interface Explained {
-  /** Counted from 0. The parser often notices a mistake in another line than the one that has it. */
+  /** The line with the cause, counted from 0. The parser often notices an error in another line. */
   readonly line: number;
   readonly message: string;
   readonly fix: string;
 }
 
-type Why = readonly [message: string, fix: string];
+type Explanation = readonly [message: string, fix: string];
 
-const inQuotes = 'Put the value in quotes.';
-const indented: Why = [
+const quoteFix = 'Put the value in quotes.';
+const badIndentation: Explanation = [
   'This line is not indented like the ones it belongs with.',
   'Keys of one level begin in the same column.',
 ];
-const withTab: Why = ['This line is indented with a tab, which YAML does not allow.', 'Use spaces.'];
-const special: Why = ['This value begins with a character that has a meaning in YAML.', inQuotes];
+const tabIndentation: Explanation = ['This line is indented with a tab, which YAML does not allow.', 'Use spaces.'];
+const specialCharacter: Explanation = ['This value begins with a character that has a meaning in YAML.', quoteFix];
 
-/** By the codes of the package `yaml` 2.9. */
-const byCode: Partial<Record<YAMLError['code'], Why>> = {
-  TAB_AS_INDENT: withTab,
+/** Explanations by the error codes of the package `yaml` 2.9. */
+const explanationByCode: Partial<Record<YAMLError['code'], Explanation>> = {
+  TAB_AS_INDENT: tabIndentation,
   MULTIPLE_DOCS: ['There are several documents, separated by `---`.', 'Keep only one of them.'],
   BAD_DQ_ESCAPE: [
     'A backslash between double quotes begins an escape, and this one does not exist.',
     "Use single quotes ('), or write `\\\\`.",
   ],
-  BAD_SCALAR_START: special,
-  BAD_ALIAS: special,
-  TAG_RESOLVE_FAILED: special,
+  BAD_SCALAR_START: specialCharacter,
+  BAD_ALIAS: specialCharacter,
+  TAG_RESOLVE_FAILED: specialCharacter,
   BAD_DIRECTIVE: ['A line cannot begin with `%`.', 'Remove it, or make it a comment with `#`.'],
   NON_STRING_KEY: [
     'A key must be a word, but this is a list or map.',
@@ -42,46 +42,50 @@ const byCode: Partial<Record<YAMLError['code'], Why>> = {
   ],
 };
 
-const indentOf = (line: string) => /^ *(?:- +)*/.exec(line)?.[0].length ?? 0;
-const isFilled = (line: string) => !/^\s*(?:#|$)/.test(line);
-const keyed = /^\s*(?:- +)*("[^"]*"|'[^']*'|(?!- )[^\s:#"'[{?][^:#]*):(?:\s+(.*))?$/;
+const getIndent = (line: string) => /^ *(?:- +)*/.exec(line)?.[0].length ?? 0;
+const hasContent = (line: string) => !/^\s*(?:#|$)/.test(line);
+const keyLinePattern = /^\s*(?:- +)*("[^"]*"|'[^']*'|(?!- )[^\s:#"'[{?][^:#]*):(?:\s+(.*))?$/;
 
 /**
- * Says in plain words what is wrong, and under which key.
- * @param at the line where the parser stopped, counted from 0
+ * Turns an error of the YAML parser into a message that says what is wrong and under which key, and how to fix it.
+ * @param lineIndex the line where the parser stopped, counted from 0
  */
-export function explainYaml({ code, message }: YAMLError, lines: readonly string[], at: number): Explained {
-  const [line, [what, fix]] = causeOf(code, message, lines, Math.min(at, lines.length - 1));
-  const key = code === 'MULTIPLE_DOCS' ? '' : keysAround(lines, line).join('.');
+export function explainYaml({ code, message }: YAMLError, lines: readonly string[], lineIndex: number): Explained {
+  const [line, [what, fix]] = findCause(code, message, lines, Math.min(lineIndex, lines.length - 1));
+  const key = code === 'MULTIPLE_DOCS' ? '' : listEnclosingKeys(lines, line).join('.');
   return { line, message: key === '' ? what : `${what.slice(0, -1)} (under \`${key.slice(0, 80)}\`).`, fix };
 }
 
-function causeOf(
+/**
+ * Returns the line that probably caused an error, and the explanation. Where the error code is not specific, it
+ * examines the parser's message and the text of the line.
+ */
+function findCause(
   code: YAMLError['code'],
   message: string,
   lines: readonly string[],
-  at: number,
-): readonly [number, Why] {
-  // The parser can take a tab for something else, and then stumbles over the lines after it.
-  const tabbed = lines.slice(0, at + 1).findLastIndex((line) => line.startsWith('\t') && isFilled(line));
-  if (tabbed !== -1) return [tabbed, withTab];
-  const known = byCode[code];
-  if (known !== undefined) return [at, known];
-  const lastWith = (isCause: (line: string) => boolean) => {
-    const index = lines.slice(0, at + 1).findLastIndex(isCause);
-    return index === -1 ? at : index;
+  lineIndex: number,
+): readonly [number, Explanation] {
+  // Look for a tab first: the parser can mistake it for something else, and then fails on a later line.
+  const tabbed = lines.slice(0, lineIndex + 1).findLastIndex((line) => line.startsWith('\t') && hasContent(line));
+  if (tabbed !== -1) return [tabbed, tabIndentation];
+  const known = explanationByCode[code];
+  if (known !== undefined) return [lineIndex, known];
+  const findLastLine = (isCause: (line: string) => boolean) => {
+    const index = lines.slice(0, lineIndex + 1).findLastIndex(isCause);
+    return index === -1 ? lineIndex : index;
   };
   const count = (line: string, letter: string) => line.split(letter).length - 1;
   const quote = /Missing closing (["'])/.exec(message)?.[1];
   if (quote !== undefined)
     return [
-      lastWith((line) => count(line, quote) % 2 === 1),
+      findLastLine((line) => count(line, quote) % 2 === 1),
       [`This ${quote} is not closed.`, `End the value with ${quote}.`],
     ];
   const bracket = /end with a ([\]}])/.exec(message)?.[1];
   if (bracket !== undefined) {
     const opening = bracket === ']' ? '[' : '{';
-    const line = lastWith((one) => count(one, opening) > count(one, bracket));
+    const line = findLastLine((one) => count(one, opening) > count(one, bracket));
     return [
       line,
       [
@@ -90,17 +94,20 @@ function causeOf(
       ],
     ];
   }
-  if (/\bflow\b/i.test(message)) return [at, byCode.BLOCK_IN_FLOW ?? indented];
-  const line = lines[at] ?? '';
-  const [, key, value = ''] = keyed.exec(line) ?? [];
-  if (key === undefined && isFilled(line) && !/^\s*-(?:\s|$)/.test(line)) return [at, whyNoKey(line)];
+  if (/\bflow\b/i.test(message)) return [lineIndex, explanationByCode.BLOCK_IN_FLOW ?? badIndentation];
+  const line = lines[lineIndex] ?? '';
+  const [, key, value = ''] = keyLinePattern.exec(line) ?? [];
+  if (key === undefined && hasContent(line) && !/^\s*-(?:\s|$)/.test(line)) return [lineIndex, explainMissingKey(line)];
   if (/^["']/.test(value) && !/^(?:"(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*(?:#.*)?$/.test(value))
-    return [at, ['There is more text after the closing quote.', 'Put the whole value in the other kind of quotes.']];
+    return [
+      lineIndex,
+      ['There is more text after the closing quote.', 'Put the whole value in the other kind of quotes.'],
+    ];
   if (/^[^"'[{#][^#]*:(?:\s|$)/.test(value))
-    return [at, ['This value contains a colon, which would begin another key.', inQuotes]];
-  if (/^(?:[|>][^\s\d+-]|[|>]\s+[^\s#]|- |[\]}*&!])|^\[.*\]\s*[^\s#]/.test(value)) return [at, special];
-  const next = lines.findIndex((one, index) => index > at && isFilled(one));
-  if (code.endsWith('_IMPLICIT_KEY') && value !== '' && indentOf(lines[next] ?? '') > indentOf(line))
+    return [lineIndex, ['This value contains a colon, which would begin another key.', quoteFix]];
+  if (/^(?:[|>][^\s\d+-]|[|>]\s+[^\s#]|- |[\]}*&!])|^\[.*\]\s*[^\s#]/.test(value)) return [lineIndex, specialCharacter];
+  const next = lines.findIndex((one, index) => index > lineIndex && hasContent(one));
+  if (code.endsWith('_IMPLICIT_KEY') && value !== '' && getIndent(lines[next] ?? '') > getIndent(line))
     return [
       next,
       [
@@ -110,13 +117,13 @@ function causeOf(
     ];
   if (/^\s*- /.test(line) && code !== 'BAD_INDENT')
     return [
-      at,
+      lineIndex,
       ['This item of a list stands among keys.', 'Put it below a key that has no other value, or remove the `-`.'],
     ];
-  return [at, indented];
+  return [lineIndex, badIndentation];
 }
 
-function whyNoKey(line: string): Why {
+function explainMissingKey(line: string): Explanation {
   const [, key, sign, value] = /^\s*([\w.-]+)\s*([:=：])\s*(\S.*)$/.exec(line) ?? [];
   const fix = `Write \`${key ?? ''}: ${(value ?? '').slice(0, 40)}\`.`;
   if (sign === ':') return ['A space is missing after the colon.', fix];
@@ -124,16 +131,17 @@ function whyNoKey(line: string): Why {
   return ['This line is not `key: value`.', 'Add the colon, or indent the line if it continues the one above.'];
 }
 
-/** The keys that a line is below, by their indentation, and its own. */
-function keysAround(lines: readonly string[], at: number): readonly string[] {
+/** Returns the keys that a line is nested under, judging by indentation, followed by its own key. */
+function listEnclosingKeys(lines: readonly string[], lineIndex: number): readonly string[] {
   const keys: string[] = [];
   let indent = Infinity;
-  for (let index = at; index >= 0 && indent > 0; index -= 1) {
+  for (let index = lineIndex; index >= 0 && indent > 0; index -= 1) {
     const line = (lines[index] ?? '').replaceAll('\t', '  ');
-    if (!isFilled(line) || indentOf(line) >= indent) continue;
-    const [, key, value = ''] = keyed.exec(line) ?? [];
-    if (key !== undefined && (index === at || !isFilled(value) || /^[|>]/.test(value))) keys.unshift(key.trim());
-    indent = indentOf(line);
+    if (!hasContent(line) || getIndent(line) >= indent) continue;
+    const [, key, value = ''] = keyLinePattern.exec(line) ?? [];
+    if (key !== undefined && (index === lineIndex || !hasContent(value) || /^[|>]/.test(value)))
+      keys.unshift(key.trim());
+    indent = getIndent(line);
   }
   return keys;
 }

@@ -2,46 +2,54 @@ import { basename } from 'node:path';
 import { LabError, type TextPosition, type WireError } from '../../../shared/errors.ts';
 import type { Problem } from '../../../shared/walkthrough/walkthrough.ts';
 
-/** Most mistakes that are reported of one file. Nobody reads more, and they often have the same cause. */
-const most = 50;
+/**
+ * The maximum number of validation errors reported for one file. Nobody reads more, and they often have the same cause.
+ */
+const maxReportedErrors = 50;
 
-/** A mistake in a file. Without a place if it is not in the file itself, e.g. a name that another lab has. */
+/**
+ * A validation error in a user's file. It has no position (`at`) if the cause is not in the file itself, e.g. a name
+ * that another lab has.
+ */
 export interface Mistake extends WireError {
-  /** The file, if it is another one than the one that was checked, e.g. a preseed that was passed with it. */
+  /** The file, if it is not the one that was checked, e.g. a preseed that was passed with it. */
   readonly file?: string;
 }
 
-/** A mistake of a value in a file. @param field its key, e.g. `settings.tls`; empty for the whole file */
+/**
+ * Creates the validation error for a value in a file.
+ * @param field its key, e.g. `settings.tls`; empty for the whole file
+ */
 export function mistake(at: TextPosition, field: string, message: string, fix?: string): Mistake {
   return { code: 'input/invalid', message, field, at, ...(fix === undefined ? {} : { fix }) };
 }
 
-/** The mistakes with their lines, in the order of the file. */
-export function problemsOf(mistakes: readonly Mistake[], kind: 'mistake' | 'warning' = 'mistake'): readonly Problem[] {
-  const all = inOrder(mistakes).map(({ at, message, fix }) => ({
+/** Converts validation errors to the problems shown to users, each with a line and column, in the order of the file. */
+export function problemsOf(errors: readonly Mistake[], kind: 'mistake' | 'warning' = 'mistake'): readonly Problem[] {
+  const problems = sortByPosition(errors).map(({ at, message, fix }) => ({
     ...(at ?? { line: 1, column: 1 }),
     message,
     ...(fix === undefined ? {} : { fix }),
   }));
-  return firstProblems(all, kind);
+  return firstProblems(problems, kind);
 }
 
-/** At most 50. If there are more, the last one says how many are left out. */
-export function firstProblems(all: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
-  const last = all[most - 1];
-  if (last === undefined || all.length === most) return all;
-  const message = `From here on, ${all.length - most + 1} more ${kind}s are not shown.`;
-  return [...all.slice(0, most - 1), { line: last.line, column: last.column, message }];
+/** Limits a list of problems to 50. If there are more, the last one says how many are left out. */
+export function firstProblems(problems: readonly Problem[], kind: 'mistake' | 'warning'): readonly Problem[] {
+  const last = problems[maxReportedErrors - 1];
+  if (last === undefined || problems.length === maxReportedErrors) return problems;
+  const message = `From here on, ${problems.length - maxReportedErrors + 1} more ${kind}s are not shown.`;
+  return [...problems.slice(0, maxReportedErrors - 1), { line: last.line, column: last.column, message }];
 }
 
 /**
- * One error with all these mistakes. Their messages begin with `FILE:LINE:COLUMN`, and their fields with `line 4: ` if
- * they are in the lab file.
+ * Combines validation errors into one `LabError`. Their messages begin with `FILE:LINE:COLUMN`, and their fields with
+ * `line 4: ` if they are in the lab file.
  * @param path the lab file, if there is one
  */
-export function errorOf(mistakes: readonly Mistake[], path: string | null): LabError {
-  const [first, ...others] = inOrder(mistakes)
-    .slice(0, most)
+export function errorOf(errors: readonly Mistake[], path: string | null): LabError {
+  const [first, ...others] = sortByPosition(errors)
+    .slice(0, maxReportedErrors)
     .map(({ file, ...one }): WireError => {
       if (one.at === undefined) return one;
       const { line, column } = one.at;
@@ -54,11 +62,13 @@ export function errorOf(mistakes: readonly Mistake[], path: string | null): LabE
   return new LabError(first.code, first.message, { ...first, ...(others.length === 0 ? {} : { others }) });
 }
 
-/** File by file, from top to bottom. */
-function inOrder(mistakes: readonly Mistake[]): readonly Mistake[] {
-  const place = ({ at }: Mistake) => at ?? { line: 0, column: 0 };
-  const files = [...new Set(mistakes.map(({ file }) => file))];
-  const before = (a: Mistake, b: Mistake) =>
-    files.indexOf(a.file) - files.indexOf(b.file) || place(a).line - place(b).line || place(a).column - place(b).column;
-  return mistakes.toSorted(before);
+/** Sorts errors file by file, from top to bottom. */
+function sortByPosition(errors: readonly Mistake[]): readonly Mistake[] {
+  const getPosition = ({ at }: Mistake) => at ?? { line: 0, column: 0 };
+  const files = [...new Set(errors.map(({ file }) => file))];
+  const compare = (a: Mistake, b: Mistake) =>
+    files.indexOf(a.file) - files.indexOf(b.file) ||
+    getPosition(a).line - getPosition(b).line ||
+    getPosition(a).column - getPosition(b).column;
+  return errors.toSorted(compare);
 }

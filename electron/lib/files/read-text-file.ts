@@ -10,9 +10,9 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads a text file of the user, in any common encoding. All files that users pass to Quorate are read here or with
- * {@link readText}.
- * @param what for the message, e.g. `the lab file`
+ * Reads a user's text file, in any common encoding. All files that users pass to Quorate are read here or with
+ * {@link decodeUserFile}.
+ * @param what describes the file in errors, e.g. `the lab file`
  * @throws LabError 'input/invalid' if it cannot be read, is too large, or is empty
  */
 export async function readTextFile(path: string, what: string, field?: string): Promise<PlainText> {
@@ -26,20 +26,24 @@ export async function readTextFile(path: string, what: string, field?: string): 
   return readText(bytes, name, field);
 }
 
-/** Reads the contents of a file in the same way. @param name for the message @throws LabError 'input/invalid' */
+/**
+ * Like {@link readTextFile}, for contents that are already in memory.
+ * @param name describes the file in errors
+ * @throws LabError 'input/invalid'
+ */
 export function readText(bytes: Uint8Array, name: string, field?: string): PlainText {
-  let read: PlainText;
+  let decoded: PlainText;
   try {
     if (bytes.length > largestFile) throw new Error(`it is larger than ${largestFile / 1024} KiB`);
-    read = decodeText(bytes);
+    decoded = decodeText(bytes);
   } catch (error) {
     throw cannotRead(name, error, field);
   }
-  if (read.text.trim() === '') throw cannotRead(name, new Error('it is empty'), field, 'empty-file');
-  return read;
+  if (decoded.text.trim() === '') throw cannotRead(name, new Error('it is empty'), field, 'empty-file');
+  return decoded;
 }
 
-/** The refusal of a file of the user, for an error of `node:fs`. */
+/** Turns an error of `node:fs`, or another reason, into the error for a user's file that cannot be read. */
 export function cannotRead(name: string, error: unknown, field: string | undefined, reason?: ErrorReason): LabError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   return new LabError('input/invalid', `Cannot read ${name}: ${reasons[code] ?? message}.`, {
@@ -49,9 +53,9 @@ export function cannotRead(name: string, error: unknown, field: string | undefin
   });
 }
 
-/** Stops after the limit, because pipes and devices do not tell their size. */
-async function readBytes(path: string, most: number): Promise<Buffer> {
+/** Reads a file, but stops one byte after the limit, because pipes and devices do not report their size. */
+async function readBytes(path: string, maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of createReadStream(path, { end: most })) chunks.push(chunk as Buffer);
+  for await (const chunk of createReadStream(path, { end: maxBytes })) chunks.push(chunk as Buffer);
   return Buffer.concat(chunks);
 }

@@ -1,14 +1,14 @@
 import { CST, Lexer } from 'yaml';
 
 /**
- * Replaces what people paste or type into YAML but no parser accepts in its structure: the spaces of web pages and of
- * Asian keyboards, curly quotes around a value, and tabs between a value and a comment or on an empty line, which LXD's
- * parser refuses. Values and comments stay as they are, and so does the length of the text. Tabs as indentation stay,
- * too, because their width is not known.
+ * Repairs what people paste or type into YAML but no parser accepts in its structure: the special spaces of web pages
+ * and East Asian keyboards, curly quotes around a value, and tabs between a value and a comment or on an empty line,
+ * which LXD's parser refuses. Values and comments stay as they are, and so does the length of the text, so positions
+ * remain valid. Tabs as indentation stay too, because their width is not known.
  */
-export function tidyYaml(given: string): string {
-  // The marks of a code block in Markdown, if they were copied, too.
-  const text = withoutEmptyEnd(given).replace(/^\s*```\w*(?=[ \t]*\n)|(?<=\n)```(?=\s*$)/g, (mark) =>
+export function tidyYaml(source: string): string {
+  // Blank out the fences of a Markdown code block, if they were copied too.
+  const text = dropTrailingDocumentMarker(source).replace(/^\s*```\w*(?=[ \t]*\n)|(?<=\n)```(?=\s*$)/g, (mark) =>
     mark.replaceAll(/[`\w]/g, ' '),
   );
   if (!/[\t\u00a0\u2000-\u200a\u202f\u205f\u3000“”„‘’‚]/.test(text)) return text;
@@ -16,7 +16,7 @@ export function tidyYaml(given: string): string {
     .replaceAll(/[\u00a0\u2000-\u200a\u202f\u205f\u3000]/g, ' ')
     .replaceAll(/[“”„](?<=(?:^|[-:,[{]) *.)([^“”„"\\\n]*)[“”](?= *(?:$|[:,\]}]| #))/gm, '"$1"')
     .replaceAll(/[‘’‚](?<=(?:^|[-:,[{]) *.)([^‘’‚'\n]*)[‘’](?= *(?:$|[:,\]}]| #))/gm, "'$1'");
-  const parts = [...partsOf(plain)];
+  const parts = [...tokenise(plain)];
   return parts
     .map(({ part, at, isContent }, index) => {
       const original = text.slice(at, at + part.length);
@@ -29,52 +29,56 @@ export function tidyYaml(given: string): string {
     .join('');
 }
 
-/** Tools that join files leave a last `---`, which would begin a second, empty document. `...` only ends the first. */
-function withoutEmptyEnd(text: string): string {
+/**
+ * Replaces a trailing `---`, which tools that join files leave behind and which would begin a second, empty document,
+ * with `...`, which only ends the first.
+ */
+function dropTrailingDocumentMarker(text: string): string {
   const lines = text.split('\n');
-  const isFilled = (line: string) => !/^\s*(?:#|$)/.test(line);
-  const last = lines.findLastIndex(isFilled);
-  if (last <= lines.findIndex(isFilled) || !/^---(?:\s+#|\s*$)/.test(lines[last] ?? '')) return text;
+  const hasContent = (line: string) => !/^\s*(?:#|$)/.test(line);
+  const last = lines.findLastIndex(hasContent);
+  if (last <= lines.findIndex(hasContent) || !/^---(?:\s+#|\s*$)/.test(lines[last] ?? '')) return text;
   return lines.map((line, index) => (index === last ? line.replace('---', '...') : line)).join('\n');
 }
 
 /**
- * How deep lists and maps are nested, before they are parsed: the parser would need very long, or overflow the stack.
+ * Returns how deeply lists and maps are nested, using only the lexer. Check it before parsing: on very deep nesting,
+ * the parser would take very long or overflow the stack.
  */
 export function nesting(text: string): number {
-  /** Columns of the open lists and maps. */
-  const open: number[] = [];
-  let [deepest, brackets, line] = [0, 0, 0];
-  /** Whether the next part is the first of a line, or of an item of a list. */
+  /** The columns of the open block lists and maps. */
+  const openColumns: number[] = [];
+  let [deepest, brackets, lineStart] = [0, 0, 0];
+  /** Whether the next token is the first of a line, or of a list item. */
   let isFirst = true;
-  for (const { part, at } of partsOf(text)) {
+  for (const { part, at } of tokenise(text)) {
     if (part.startsWith('\n')) {
-      line = at + part.length;
+      lineStart = at + part.length;
       isFirst = true;
-      // A text of several lines can begin with an empty one. It opens nothing.
+      // A multi-line scalar can begin with an empty line, which opens no list or map.
       continue;
     }
     if ('[{'.includes(part)) brackets += 1;
     else if (']}'.includes(part)) brackets = Math.max(0, brackets - 1);
     if (isFirst && brackets === 0 && part.trim() !== '' && !part.startsWith('#')) {
-      while ((open.at(-1) ?? -Infinity) >= at - line) open.pop();
-      open.push(at - line);
+      while ((openColumns.at(-1) ?? -Infinity) >= at - lineStart) openColumns.pop();
+      openColumns.push(at - lineStart);
       isFirst = part === '-' || part === '?';
     }
-    deepest = Math.max(deepest, open.length + brackets);
+    deepest = Math.max(deepest, openColumns.length + brackets);
   }
   return deepest;
 }
 
-interface Part {
+interface Token {
   readonly part: string;
-  /** Its position in the text. */
+  /** The token's offset in the text. */
   readonly at: number;
-  /** Whether it is the text of a value without quotes, or of several lines. */
+  /** Whether the token is the text of an unquoted or multi-line value. */
   readonly isContent: boolean;
 }
 
-function* partsOf(text: string): Iterable<Part> {
+function* tokenise(text: string): Iterable<Token> {
   let at = 0;
   let isContent = false;
   for (const part of new Lexer().lex(text)) {

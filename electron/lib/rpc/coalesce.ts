@@ -1,9 +1,9 @@
-/** Minimum milliseconds between two values of a topic. A screen does not need more than 50 a second. */
-const spacing = 20;
+/** The minimum interval between two values of a topic. A screen does not need more than 50 a second. */
+const minIntervalMs = 20;
 
 /**
- * While the transport buffers more bytes than this, a topic sends nothing. So a slow page gets fewer values, not old
- * ones.
+ * While the transport buffers more bytes than this, a topic sends nothing, so that a slow page gets fewer values rather
+ * than outdated ones.
  */
 const laggingBytes = 256 * 1024;
 
@@ -11,13 +11,13 @@ export interface CoalesceOptions<V> {
   readonly send: (value: V) => void;
   /** Combines a value that was not sent yet with a newer one. */
   readonly merge: (waiting: V, newer: V) => V;
-  /** Bytes buffered by the transport. */
+  /** Returns the number of bytes that the transport has buffered. */
   readonly buffered: () => number;
 }
 
 /**
- * Sends the first value at once and merges those that follow closely. `flush` sends a waiting value at once, `close`
- * drops it.
+ * Throttles the values of a subscription: sends the first at once, and merges those that follow closely. `flush` sends
+ * a waiting value at once, `close` drops it.
  */
 export function coalesce<V>(options: CoalesceOptions<V>): { push(value: V): void; flush(): void; close(): void } {
   let waiting: { value: V } | null = null;
@@ -33,7 +33,7 @@ export function coalesce<V>(options: CoalesceOptions<V>): { push(value: V): void
     timer = null;
     if (!waiting) return;
     if (options.buffered() <= laggingBytes) flush();
-    timer = setTimeout(tick, spacing);
+    timer = setTimeout(tick, minIntervalMs);
   };
   return {
     push: (value) => {

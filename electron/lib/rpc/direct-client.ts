@@ -2,7 +2,10 @@ import { toWireError } from '../../../shared/errors.ts';
 import type { Client } from '../../../shared/rpc/client.ts';
 import type { Handlers } from './door.ts';
 
-/** A client within the backend: it calls the handlers themselves, so that nothing is converted to JSON and back. */
+/**
+ * Creates an RPC client for use within the backend. It calls the handlers directly, so that nothing is converted to
+ * JSON and back.
+ */
 export function directClient(handlers: () => Handlers): Pick<Client, 'call' | 'subscribe'> {
   return {
     call: async (name, input, signal) => {
@@ -26,7 +29,7 @@ export function directClient(handlers: () => Handlers): Pick<Client, 'call' | 's
       try {
         unsubscribe = handlers().topics[name](input, (value) => isOpen && onValue(value), end);
       } catch (thrown) {
-        // A client learns of it later, as from every other door.
+        // Report the error asynchronously, as a client over a transport would receive it.
         queueMicrotask(() => end(toWireError(thrown)));
       }
       return () => {

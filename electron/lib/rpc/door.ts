@@ -4,7 +4,7 @@ import type { TopicInput, TopicName, TopicValue } from '../../../shared/rpc/topi
 
 /** Receives the output of a terminal, for one attached client. */
 export interface TerminalSink {
-  /** The caller must never have more than `terminalCredit.windowBytes` unacknowledged. */
+  /** Delivers output. The caller must never have more than `terminalCredit.windowBytes` unacknowledged. */
   data(bytes: Uint8Array): void;
   /** Called once, when the terminal ends. */
   end(error: WireError | null): void;
@@ -18,17 +18,23 @@ export interface TerminalSource {
   detach(): void;
 }
 
-/** Pushes the current value at once, then each change. Returns a function that stops this. Calls `end` at most once. */
+/**
+ * The handler of a subscription. It pushes the current value at once, then each change, and calls `end` at most once.
+ * Returns a function that unsubscribes.
+ */
 export type Topic<N extends TopicName> = (
   input: TopicInput<N>,
   push: (value: TopicValue<N>) => void,
   end: (error: WireError | null) => void,
 ) => () => void;
 
-/** Handlers of all calls and topics of the contract. Their inputs have already been validated. */
+/**
+ * The backend's side of the RPC contract, which every entry point (browser, desktop app, command line) serves: a
+ * handler for each call and topic. Their inputs have already been validated.
+ */
 export interface Handlers {
   readonly calls: {
-    /** The signal fires when the client cancels or goes away. */
+    /** The handler of a call. Its signal aborts when the client cancels or disconnects. */
     readonly [N in CallName]: (input: CallInput<N>, signal: AbortSignal) => Promise<CallOutput<N>>;
   };
   readonly topics: { readonly [N in TopicName]: Topic<N> };

@@ -1,18 +1,18 @@
 import type { Frame, Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * Both ends of a transport within this process, so that the command line uses the backend in the same way as a page.
- * Frames arrive asynchronously.
+ * Creates both ends of an RPC transport within this process, so that the command line uses the backend in the same way
+ * as a page. Frames arrive asynchronously.
  */
 export function memoryTransports(): readonly [Transport, Transport] {
-  const ends = [new End(), new End()] as const;
+  const ends = [new MemoryEndpoint(), new MemoryEndpoint()] as const;
   ends[0].other = ends[1];
   ends[1].other = ends[0];
   return ends;
 }
 
-class End implements Transport {
-  other: End | null = null;
+class MemoryEndpoint implements Transport {
+  other: MemoryEndpoint | null = null;
   #onFrame: (frame: Frame) => void = () => undefined;
   #onClose: (reason: string) => void = () => undefined;
   #closed = false;

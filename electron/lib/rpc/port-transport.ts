@@ -12,7 +12,10 @@ export interface PortLike {
   close(): void;
 }
 
-/** A transport over a message port. The port is started when the frame listener is set, so that no frame is lost. */
+/**
+ * Creates an RPC transport over a message port. The port is started when the frame listener is set, so that no frame is
+ * lost.
+ */
 export function portTransport(port: PortLike): Transport {
   let closed = false;
   let onClose = (): void => undefined;
@@ -29,7 +32,7 @@ export function portTransport(port: PortLike): Transport {
     },
     onFrame: (listener) => {
       port.on('message', (message) => {
-        if (!closed) listener(frameOf(message));
+        if (!closed) listener(extractFrame(message));
       });
       port.start();
     },
@@ -44,8 +47,8 @@ export function portTransport(port: PortLike): Transport {
   };
 }
 
-/** The frame in a message. Anything else becomes an empty text, which the server rejects as invalid. */
-function frameOf(message: unknown): Frame {
+/** Returns the frame in a message. Anything else becomes an empty text, which the server rejects as invalid. */
+function extractFrame(message: unknown): Frame {
   const data = typeof message === 'object' && message !== null && 'data' in message ? message.data : message;
   return typeof data === 'string' || data instanceof Uint8Array ? data : '';
 }

@@ -12,14 +12,14 @@ import type { Handlers, TerminalSource } from './door.ts';
 export interface ServeOptions {
   /** Called when a client has broken the protocol, before its connection is closed. */
   readonly onRefused?: (reason: string) => void;
-  /** Called when a handler has thrown something else than a LabError, which is a bug. */
+  /** Called when a handler has thrown something other than a LabError, which is a bug. */
   readonly onDefect?: (thrown: unknown, call: string) => void;
 }
 
 /** A running call, topic or terminal stream of a client. */
-interface Open {
+interface OpenRequest {
   readonly kind: 'call' | 'topic' | 'stream';
-  /** Ends it without sending anything. */
+  /** Ends the request without sending anything. */
   readonly close: () => void;
   readonly source?: TerminalSource;
 }
@@ -36,36 +36,36 @@ const clientFrame = v.variant('t', [
 ]);
 
 /**
- * Serves one client until its transport closes. Its running calls are then cancelled, its topics closed, and its
- * terminals detached. The shells keep running, since the page may come back. Frames that break the protocol close the
- * transport. Invalid inputs are answered with `input/invalid`.
+ * Serves the RPC protocol to one client until its transport closes. Its running calls are then cancelled, its topics
+ * closed, and its terminals detached. The shells keep running, since the page may come back. Frames that break the
+ * protocol close the transport. Invalid inputs get the error `input/invalid`.
  */
 export function serveClient(transport: Transport, handlers: Handlers, options: ServeOptions = {}): void {
-  const open = new Map<number, Open>();
+  const openRequests = new Map<number, OpenRequest>();
 
   const send = (frame: ServerFrame) => transport.send(JSON.stringify(frame));
   const closeOne = (id: number) => {
-    const one = open.get(id);
-    open.delete(id);
-    one?.close();
+    const request = openRequests.get(id);
+    openRequests.delete(id);
+    request?.close();
   };
   const end = (id: number, error: WireError | null) => {
-    if (!open.has(id)) return;
+    if (!openRequests.has(id)) return;
     closeOne(id);
     send({ t: 'end', id, error });
   };
   /** Starts a topic or stream, which can end or throw while it starts. */
-  const begin = (id: number, kind: 'topic' | 'stream', start: () => Omit<Open, 'kind'>) => {
-    open.set(id, { kind, close: () => undefined });
+  const begin = (id: number, kind: 'topic' | 'stream', start: () => Omit<OpenRequest, 'kind'>) => {
+    openRequests.set(id, { kind, close: () => undefined });
     try {
       const started = start();
-      if (open.has(id)) open.set(id, { kind, ...started });
+      if (openRequests.has(id)) openRequests.set(id, { kind, ...started });
       else started.close();
     } catch (thrown) {
-      end(id, wireError(thrown, kind));
+      end(id, reportAndConvertError(thrown, kind));
     }
   };
-  const wireError = (thrown: unknown, name: string): WireError => {
+  const reportAndConvertError = (thrown: unknown, name: string): WireError => {
     const wire = toWireError(thrown);
     if (wire.code === 'internal') options.onDefect?.(thrown, name);
     return wire;
@@ -73,13 +73,13 @@ export function serveClient(transport: Transport, handlers: Handlers, options: S
 
   const call = async (id: number, name: string, input: unknown) => {
     const canceller = new AbortController();
-    open.set(id, { kind: 'call', close: () => canceller.abort() });
+    openRequests.set(id, { kind: 'call', close: () => canceller.abort() });
     try {
-      const value = await answer(handlers, name, input, canceller.signal);
-      if (open.delete(id)) send({ t: 'ok', id, value });
+      const value = await dispatchCall(handlers, name, input, canceller.signal);
+      if (openRequests.delete(id)) send({ t: 'ok', id, value });
     } catch (thrown) {
-      const error = wireError(thrown, name);
-      if (open.delete(id)) send({ t: 'error', id, error });
+      const error = reportAndConvertError(thrown, name);
+      if (openRequests.delete(id)) send({ t: 'error', id, error });
     }
   };
   const subscribe = (id: number, name: string, input: unknown) =>
@@ -87,16 +87,16 @@ export function serveClient(transport: Transport, handlers: Handlers, options: S
       if (!isTopic(name)) throw new LabError('input/unknown', `There is no topic "${name}".`);
       const feed = coalesce<TopicValue<TopicName>>({
         send: (value) => send({ t: 'value', id, value }),
-        merge: (waiting, newer) => joinValues(name, waiting, newer),
+        merge: (waiting, newer) => mergeTopicValues(name, waiting, newer),
         buffered: () => transport.buffered(),
       });
-      const undo = watch(handlers, name, input, feed.push, (error) => {
+      const unsubscribe = dispatchSubscription(handlers, name, input, feed.push, (error) => {
         feed.flush();
         end(id, error);
       });
       return {
         close: () => {
-          undo();
+          unsubscribe();
           feed.close();
         },
       };
@@ -112,16 +112,17 @@ export function serveClient(transport: Transport, handlers: Handlers, options: S
 
   const receive = (frame: ClientFrame) => {
     const isNew = frame.t === 'call' || frame.t === 'sub' || frame.t === 'stream';
-    if (isNew && open.has(frame.id)) throw new LabError('input/invalid', 'The id of the frame is already in use.');
+    if (isNew && openRequests.has(frame.id))
+      throw new LabError('input/invalid', 'The id of the frame is already in use.');
     if (frame.t === 'call') void call(frame.id, frame.name, frame.input);
     else if (frame.t === 'sub') subscribe(frame.id, frame.name, frame.input);
     else if (frame.t === 'stream') stream(frame.id, frame.terminalId);
-    else if (frame.t === 'ack') open.get(frame.id)?.source?.ack(frame.bytes);
-    else if ((open.get(frame.id)?.kind === 'call') === (frame.t === 'cancel')) closeOne(frame.id);
+    else if (frame.t === 'ack') openRequests.get(frame.id)?.source?.ack(frame.bytes);
+    else if ((openRequests.get(frame.id)?.kind === 'call') === (frame.t === 'cancel')) closeOne(frame.id);
   };
   const receiveBytes = (frame: Uint8Array) => {
     if (frame.length < binaryHeaderBytes) throw new LabError('input/invalid', 'The binary frame has no stream id.');
-    open.get(streamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
+    openRequests.get(streamId(frame))?.source?.write(frame.subarray(binaryHeaderBytes));
   };
 
   transport.onFrame((frame: Frame) => {
@@ -134,7 +135,7 @@ export function serveClient(transport: Transport, handlers: Handlers, options: S
     }
   });
   transport.onClose(() => {
-    for (const id of [...open.keys()]) closeOne(id);
+    for (const id of [...openRequests.keys()]) closeOne(id);
   });
 }
 
@@ -146,14 +147,14 @@ function isTopic(name: string): name is TopicName {
   return Object.hasOwn(topicSchemas, name);
 }
 
-async function answer(handlers: Handlers, name: string, input: unknown, signal: AbortSignal): Promise<unknown> {
+async function dispatchCall(handlers: Handlers, name: string, input: unknown, signal: AbortSignal): Promise<unknown> {
   if (!isCall(name)) throw new LabError('input/unknown', `There is no call "${name}".`);
   // Schema and handler have the same name, so their types match. TypeScript cannot infer that for a union of names.
   const handler = handlers.calls[name] as (input: CallInput<CallName>, signal: AbortSignal) => Promise<unknown>;
   return handler(readInput(callSchemas[name], input), signal);
 }
 
-function watch(
+function dispatchSubscription(
   handlers: Handlers,
   name: TopicName,
   input: unknown,
@@ -168,8 +169,11 @@ function watch(
   return topic(readInput(topicSchemas[name], input), push, end);
 }
 
-/** A newer value replaces one that waits, except in topics of batches, of which nothing may be lost. */
-function joinValues(
+/**
+ * Merges a topic's waiting value with a newer one. The newer one replaces it, except in topics of batches (logs,
+ * events), of which nothing may be lost.
+ */
+function mergeTopicValues(
   name: TopicName,
   waiting: TopicValue<TopicName>,
   newer: TopicValue<TopicName>,
@@ -192,9 +196,9 @@ function readFrame(text: string): ClientFrame {
   } catch (cause) {
     throw new LabError('input/invalid', 'The frame is not JSON.', { cause });
   }
-  const read = v.safeParse(clientFrame, json);
-  if (!read.success) throw new LabError('input/invalid', `The frame is not valid: ${read.issues[0].message}.`);
-  return read.output;
+  const parsed = v.safeParse(clientFrame, json);
+  if (!parsed.success) throw new LabError('input/invalid', `The frame is not valid: ${parsed.issues[0].message}.`);
+  return parsed.output;
 }
 
 /**
@@ -202,15 +206,15 @@ function readFrame(text: string): ClientFrame {
  * @throws LabError 'input/invalid' with the field, e.g. `nodes`, and the reason
  */
 function readInput<S extends v.GenericSchema>(schema: S, input: unknown): v.InferOutput<S> {
-  const read = v.safeParse(schema, input);
-  if (read.success) return read.output;
-  const issue = read.issues[0];
+  const parsed = v.safeParse(schema, input);
+  if (parsed.success) return parsed.output;
+  const issue = parsed.issues[0];
   const field = v.getDotPath(issue);
-  throw new LabError('input/invalid', sentence(issue, field), field === null ? {} : { field });
+  throw new LabError('input/invalid', describeIssue(issue, field), field === null ? {} : { field });
 }
 
-/** The reason as a sentence: valibot's message, except for the two most common cases. */
-function sentence(issue: v.BaseIssue<unknown>, field: string | null): string {
+/** Returns a validation issue as a sentence: valibot's message, except for the two most common cases. */
+function describeIssue(issue: v.BaseIssue<unknown>, field: string | null): string {
   if (field === null) return `The input is not valid: ${issue.message}.`;
   if (issue.expected === 'never') return `"${field}" is not a known field.`;
   if (issue.received === 'undefined') return `"${field}" is missing.`;

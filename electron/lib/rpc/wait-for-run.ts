@@ -3,8 +3,8 @@ import type { Client } from '../../../shared/rpc/client.ts';
 import type { RunView } from '../../../shared/model/run.ts';
 
 /**
- * Waits until a run has ended. If it fails, what it made is kept, because the lab belongs to the walkthrough. If the
- * signal fires, the run is cancelled.
+ * Waits through an RPC client until a run has ended. If the run fails, what it created is kept instead of rolled back,
+ * because the lab belongs to the caller, such as a walkthrough. If the signal aborts, the run is cancelled.
  * @throws LabError of the run, 'cancelled'
  */
 export async function waitForRun(
@@ -17,12 +17,14 @@ export async function waitForRun(
   let unsubscribe = () => {};
   try {
     const run = await new Promise<RunView>((resolve, reject) => {
-      const take = (view: RunView) => {
+      const onRunView = (view: RunView) => {
         onView(view);
         if (view.state !== 'running' && view.state !== 'undoing') resolve(view);
       };
-      const lost = new LabError('internal', 'The run is no longer known.');
-      unsubscribe = client.subscribe('run', { runId }, take, (error) => reject(error ? fromWireError(error) : lost));
+      const lostError = new LabError('internal', 'The run is no longer known.');
+      unsubscribe = client.subscribe('run', { runId }, onRunView, (error) =>
+        reject(error ? fromWireError(error) : lostError),
+      );
       if (signal.aborted) cancel();
       else signal.addEventListener('abort', cancel, { once: true });
     });

@@ -2,7 +2,7 @@ import { WebSocket } from 'ws';
 import type { Transport } from '../../../shared/rpc/transport.ts';
 
 /**
- * A transport over an open WebSocket of `ws`. An error of the socket is the reason of its close, e.g.
+ * Creates an RPC transport over an open WebSocket of `ws`. An error of the socket becomes the reason of its close, e.g.
  * `Max payload size exceeded`.
  */
 export function websocketTransport(socket: WebSocket): Transport {

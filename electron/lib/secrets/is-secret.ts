@@ -1,15 +1,15 @@
 /**
- * Words that look like a join token: long, and only of the characters of base64. Paths are not, since they have slashes
- * between short words.
+ * Matches words that look like a join token: long, and only of the characters of base64. Paths do not match, since they
+ * have slashes between short words.
  */
 export const tokenPattern = /(?<![\w+/=-])(?=[\w+=-]*\d)(?=[\w+=-]*[A-Za-z])[\w+=-]{40,}(?![\w+/=-])/g;
 
-/** Names that say what they stand for, e.g. `token`, `join_token`, `DB_PASSWORD`, `apiKey`. */
+/** Matches names that suggest a secret, e.g. `token`, `join_token`, `DB_PASSWORD`, `apiKey`. */
 const secretName = /token|secret|passw|passphrase|credential|key$/i;
 
 /**
- * Whether an output that a walkthrough saves must not be shown: its name says so, or it contains a token or a private
- * key.
+ * Whether an output that a walkthrough saves must not be shown: its name suggests a secret, or it contains a token or a
+ * private key.
  */
 export function isSecret(name: string, value: string): boolean {
   return secretName.test(name) || value.search(tokenPattern) !== -1 || value.includes('PRIVATE KEY-----');

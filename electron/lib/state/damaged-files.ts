@@ -5,66 +5,72 @@ import { basename, join } from 'node:path';
 import type { DamagedFile } from '../../../shared/model/damaged-file.ts';
 import { LabError } from '../../../shared/errors.ts';
 
-const damagedName = /\.damaged-\d{8}T\d{6}-\w+$/;
+const damagedSuffix = /\.damaged-\d{8}T\d{6}-\w+$/;
 
-/** A new path for the copy of a damaged file, beside it. */
+/** Returns a new path beside a damaged state file, under which its content is preserved. */
 export function asideName(path: string): string {
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
   return `${path}.damaged-${time}-${randomUUID().slice(0, 4)}`;
 }
 
-/** The damaged files that were kept in a folder and below it, sorted. */
+/** Lists the preserved damaged files in a folder and below it, sorted. */
 export async function damagedFiles(folder: string): Promise<readonly string[]> {
   return (await search(folder)).files.toSorted();
 }
 
-/** Tells the user about one of {@link damagedFiles}. */
-export const damagedWords = (aside: string): string =>
-  `${nameBefore(aside)} was damaged. What could be read was kept, and the old file is now ${aside}`;
+/** Returns the sentence that tells the user about one of the files from {@link listDamagedFiles}. */
+export const damagedWords = (damagedPath: string): string =>
+  `${getOriginalName(damagedPath)} was damaged. What could be read was kept, and the old file is now ${damagedPath}`;
 
-/** The damaged files of a state folder, for the app. */
+/**
+ * Lets the app list and delete the state files that could not be parsed, and that Quorate has therefore moved aside.
+ */
 export class DamagedFiles {
   constructor(private readonly folder: string) {}
 
-  /** Passes on the list now, and after any process has changed it. @returns a function that stops this */
+  /**
+   * Calls `onList` with the current list, and again after any process has changed it.
+   * @returns a function that stops watching
+   */
   watch(onList: (files: readonly DamagedFile[]) => void): () => void {
     const watchers = new Map<string, FSWatcher>();
     let isOpen = true;
-    let last: string | null = null;
-    let looking: Promise<unknown> = mkdir(this.folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
+    let lastListing: string | null = null;
+    let pendingScan: Promise<unknown> = mkdir(this.folder, { recursive: true, mode: 0o700 }).catch(() => undefined);
     const watchFolder = (folder: string) => {
       try {
-        // A new folder is only known by its name, which has no dot. Files are replaced too often to look each time.
+        // Only rescan for damaged files and for new folders, which are recognised by a name without a dot. Other files
+        // are replaced too often to scan each time.
         const watcher = watch(folder, { persistent: false }, (event, name) => {
-          if (event === 'rename' && (name === null || !name.includes('.') || damagedName.test(name))) lookAgain();
+          if (event === 'rename' && (name === null || !name.includes('.') || damagedSuffix.test(name))) scheduleScan();
         });
-        watchers.set(folder, watcher.on('error', lookAgain));
+        watchers.set(folder, watcher.on('error', scheduleScan));
         return true;
       } catch {
-        // It was removed meanwhile, or the system has no watches left. Its files are still found by the next look.
+        // The folder was removed meanwhile, or the system has no watches left. The next scan still finds its files.
         return false;
       }
     };
-    const look = async () => {
+    const scan = async () => {
       const { files, folders } = await search(this.folder);
       if (!isOpen) return;
       for (const [folder, watcher] of watchers)
         if (!folders.includes(folder) && watchers.delete(folder)) watcher.close();
-      // A file can have appeared in a new folder before it was watched.
-      if (folders.filter((folder) => !watchers.has(folder) && watchFolder(folder)).length > 0) lookAgain();
+      // Scan again after watching a new folder, because a file can have appeared in it before that.
+      if (folders.filter((folder) => !watchers.has(folder) && watchFolder(folder)).length > 0) scheduleScan();
       const paths = files.toSorted();
-      if (paths.join('\n') !== last) onList(paths.map((path) => ({ name: nameBefore(path), path })));
-      last = paths.join('\n');
+      if (paths.join('\n') !== lastListing) onList(paths.map((path) => ({ name: getOriginalName(path), path })));
+      lastListing = paths.join('\n');
     };
-    const lookAgain = () => void (looking = looking.then(look));
-    lookAgain();
+    const scheduleScan = () => void (pendingScan = pendingScan.then(scan));
+    scheduleScan();
     return () => {
       isOpen = false;
       for (const watcher of watchers.values()) watcher.close();
     };
   }
 
-  /** @throws LabError 'input/unknown' if it is not one of the damaged files */
+  /** Deletes a damaged file. @throws LabError 'input/unknown' if it is not one of the damaged files */
   async remove(path: string): Promise<void> {
     if (!(await damagedFiles(this.folder)).includes(path))
       throw new LabError('input/unknown', `${path} is not a damaged file that Quorate has kept.`, { field: 'path' });
@@ -72,18 +78,23 @@ export class DamagedFiles {
   }
 }
 
-const nameBefore = (aside: string): string => basename(aside).replace(damagedName, '');
+const getOriginalName = (damagedPath: string): string => basename(damagedPath).replace(damagedSuffix, '');
 
-/** Does not follow links. A folder that cannot be read is left out. */
+/**
+ * Finds the damaged files and all folders, recursively. It does not follow links, and skips folders that cannot be
+ * read.
+ */
 async function search(folder: string): Promise<{ readonly files: string[]; readonly folders: string[] }> {
   const entries = await readdir(folder, { withFileTypes: true }).catch(() => null);
   if (entries === null) return { files: [], folders: [] };
-  const below = await Promise.all(
+  const nested = await Promise.all(
     entries.filter((one) => one.isDirectory()).map(({ name }) => search(join(folder, name))),
   );
-  const own = entries.filter((one) => one.isFile() && damagedName.test(one.name)).map(({ name }) => join(folder, name));
+  const directFiles = entries
+    .filter((one) => one.isFile() && damagedSuffix.test(one.name))
+    .map(({ name }) => join(folder, name));
   return {
-    files: [...own, ...below.flatMap(({ files }) => files)],
-    folders: [folder, ...below.flatMap(({ folders }) => folders)],
+    files: [...directFiles, ...nested.flatMap(({ files }) => files)],
+    folders: [folder, ...nested.flatMap(({ folders }) => folders)],
   };
 }

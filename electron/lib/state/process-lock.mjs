@@ -1,4 +1,5 @@
-// JavaScript, because the set-up needs it before anything is built.
+// A lock between the processes of this machine, held by listening on a socket. This file is JavaScript, because the
+// set-up script needs it before anything is built.
 import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -11,17 +12,17 @@ import { join } from 'node:path';
  * Only a name of the full length is the same address in both.
  * @param {string} address
  */
-const padded = (address) => address.padEnd(108, '\0');
+const padAddress = (address) => address.padEnd(108, '\0');
 
 /** @type {Promise<boolean> | undefined} */
 let padsNames;
 
-/** Whether this version of Node takes a name and its padded form for the same address. */
+/** Detects whether this version of Node treats a name and its padded form as the same address. */
 async function detectPadding() {
   const address = `\0quorate-probe-${randomUUID()}`;
   const [first, second] = [createServer(), createServer()];
   try {
-    await acquire(first, padded(address));
+    await acquire(first, padAddress(address));
     return !(await acquire(second, address));
   } finally {
     first.close();
@@ -30,29 +31,30 @@ async function detectPadding() {
 }
 
 /**
- * Addresses of the sockets that together serve as a lock. The system releases them when the process that listens there
- * ends, even if it was killed.
+ * Returns the addresses of the sockets that together serve as a lock. The operating system releases them when the
+ * process that listens there exits, even if it was killed.
  * @param {string} name
  */
-async function lockAddresses(name) {
-  const short = `quorate-lock-${createHash('sha256').update(name).digest('hex').slice(0, 16)}`;
-  if (process.platform === 'win32') return [`\\\\.\\pipe\\${short}`];
-  if (process.platform !== 'linux') return [join(tmpdir(), `${short}.sock`)];
-  const address = `\0${short}`;
+async function getLockAddresses(name) {
+  const socketName = `quorate-lock-${createHash('sha256').update(name).digest('hex').slice(0, 16)}`;
+  if (process.platform === 'win32') return [`\\\\.\\pipe\\${socketName}`];
+  if (process.platform !== 'linux') return [join(tmpdir(), `${socketName}.sock`)];
+  const address = `\0${socketName}`;
   padsNames ??= detectPadding().catch((error) => {
     padsNames = undefined;
     throw error;
   });
   // On a newer Node, releases up to ea21df4a only use the unpadded name. Node 20 cannot reach that address.
-  return (await padsNames) ? [padded(address)] : [padded(address), address];
+  return (await padsNames) ? [padAddress(address)] : [padAddress(address), address];
 }
 
 /**
- * Does work that only one caller on this machine may do at a time. The others wait.
+ * Runs work that only one caller on this machine may do at a time. The others wait.
  * @template T
  * @param {string} name what is locked, e.g. an absolute path
  * @param {() => Promise<T>} work
- * @param {{ limit: number; tooLong: () => Error }} waiting ms to wait for each other caller, and what is thrown then
+ * @param {{ limit: number; tooLong: () => Error }} waiting the milliseconds to wait for each holder of the lock, and
+ *   the error to throw on timeout
  * @returns {Promise<T>}
  */
 export async function withProcessLock(name, work, { limit, tooLong }) {
@@ -68,29 +70,34 @@ export async function withProcessLock(name, work, { limit, tooLong }) {
 /**
  * Takes the lock of {@link withProcessLock}.
  * @param {string} name
- * @param {number} limit ms to wait for each other caller
- * @returns {Promise<(() => void) | null>} a function that releases it; null if another caller has kept it
+ * @param {number} timeoutMs the milliseconds to wait for each holder of the lock
+ * @returns {Promise<(() => void) | null>} a function that releases the lock; null on timeout
  */
-export async function takeProcessLock(name, limit) {
+export async function takeProcessLock(name, timeoutMs) {
   /** @type {(() => void)[]} */
-  const held = [];
+  const releases = [];
   const releaseAll = () => {
-    for (const release of held) release();
+    for (const release of releases) release();
   };
-  const addresses = await lockAddresses(name);
+  const addresses = await getLockAddresses(name);
   try {
     for (const address of addresses) {
-      const release = await takeAddress(address, limit);
+      const release = await takeAddress(address, timeoutMs);
       if (release === null) return null;
-      held.unshift(release);
+      releases.unshift(release);
     }
     return releaseAll;
   } finally {
-    if (held.length < addresses.length) releaseAll();
+    if (releases.length < addresses.length) releaseAll();
   }
 }
 
-/** Like {@link takeProcessLock}, for one socket. @param {string} address @param {number} limit */
+/**
+ * Like {@link takeProcessLock}, for one socket. Waiters connect to the holder's socket, and are woken when it closes
+ * their connections.
+ * @param {string} address
+ * @param {number} limit
+ */
 async function takeAddress(address, limit) {
   /** @type {Set<import('node:net').Socket>} */
   const waiting = new Set();
@@ -98,16 +105,16 @@ async function takeAddress(address, limit) {
     waiting.add(socket.resume());
     socket.on('error', () => undefined).on('close', () => waiting.delete(socket));
   });
-  while (!(await acquire(server, address))) if (!(await released(address, limit))) return null;
+  while (!(await acquire(server, address))) if (!(await waitForRelease(address, limit))) return null;
   return () => {
     server.close();
     for (const socket of waiting) socket.destroy();
   };
 }
 
-/** Whether any caller holds this lock. Asking delays none of them. @param {string} name */
+/** Whether any caller holds this lock. The check delays none of them. @param {string} name */
 export async function isProcessLocked(name) {
-  const addresses = await lockAddresses(name);
+  const addresses = await getLockAddresses(name);
   return (await Promise.all(addresses.map(isListening))).includes(true);
 }
 
@@ -120,28 +127,32 @@ function isListening(address) {
 }
 
 /** @param {unknown} error */
-const codeOf = (error) => (error instanceof Error && 'code' in error ? error.code : undefined);
+const getErrorCode = (error) => (error instanceof Error && 'code' in error ? error.code : undefined);
 
-/** @param {import('node:net').Server} server @param {string} address */
+/**
+ * Tries to listen on an address. Returns false if it is in use.
+ * @param {import('node:net').Server} server
+ * @param {string} address
+ */
 async function acquire(server, address) {
   try {
     await once(server.listen(address), 'listening');
     return true;
   } catch (error) {
-    if (codeOf(error) === 'EADDRINUSE') return false;
+    if (getErrorCode(error) === 'EADDRINUSE') return false;
     throw error;
   }
 }
 
-/** Whether the holder has released the lock in time. @param {string} address @param {number} limit */
-async function released(address, limit) {
+/** Waits until the holder releases the lock. Returns false on timeout. @param {string} address @param {number} limit */
+async function waitForRelease(address, limit) {
   const socket = connect(address);
   try {
     await once(socket.resume(), 'close', { signal: AbortSignal.timeout(limit) });
   } catch (error) {
-    if (codeOf(error) === 'ABORT_ERR') return false;
+    if (getErrorCode(error) === 'ABORT_ERR') return false;
     // On macOS the socket is a file, which remains when its process is killed.
-    if (codeOf(error) === 'ECONNREFUSED' && !address.startsWith('\0')) rmSync(address, { force: true });
+    if (getErrorCode(error) === 'ECONNREFUSED' && !address.startsWith('\0')) rmSync(address, { force: true });
   } finally {
     socket.destroy();
   }

@@ -2,25 +2,28 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import { linesOf, parsed, StateFile, textAt } from './state-file.ts';
 
-/** The file with the results of all trials. It has this name since the first release. @param state the state folder */
-export const resultsFile = (state: string): string => join(state, 'drills.jsonl');
+/**
+ * Returns the path of the file with the results of all trials. Despite its name, it has all kinds, because released
+ * versions use that name.
+ */
+export const resultsFile = (stateFolder: string): string => join(stateFolder, 'drills.jsonl');
 
-/** A kind of results. Lines of other kinds fail its schema. */
+/** One kind of result. Lines of other kinds must fail its schema. */
 interface ResultKind<T> {
   readonly schema: v.GenericSchema<unknown, T> & { readonly entries: v.ObjectEntries };
-  /** How many are stored. */
+  /** The maximum number of results that are stored. */
   readonly most: number;
-  /** A result replaces an earlier one with the same key. */
+  /** Returns a result's key. A result replaces an earlier one with the same key. */
   readonly keyOf: (result: T) => string;
 }
 
-/** The results of one kind in a file of JSON lines that all processes of the user share. */
+/** Stores the results of one kind in a JSON Lines file, which other kinds and all of the user's processes share. */
 export class ResultLines<T extends { readonly at: number }> {
   readonly #file: StateFile;
   readonly #listeners = new Set<() => void>();
-  #last: { readonly text: string | null; readonly results: readonly T[] } | undefined;
+  #cache: { readonly text: string | null; readonly results: readonly T[] } | undefined;
 
-  /** @param path absolute */
+  /** @param path the absolute path of the file */
   constructor(
     path: string,
     private readonly kind: ResultKind<T>,
@@ -28,31 +31,34 @@ export class ResultLines<T extends { readonly at: number }> {
     this.#file = new StateFile(path);
   }
 
-  /** Newest first, as they are now. Skips lines that cannot be read. */
+  /** Reads the current results, newest first. Skips lines that cannot be parsed. */
   list(): readonly T[] {
     const text = textAt(this.#file.path)?.replace(/^\uFEFF/, '') ?? null;
-    if (this.#last?.text !== text) this.#last = { text, results: this.#resultsIn(text) };
-    return this.#last.results;
+    if (this.#cache?.text !== text) this.#cache = { text, results: this.#parseResults(text) };
+    return this.#cache.results;
   }
 
-  /** Passes on the list now and after each change by any process. @returns a function that stops it */
+  /**
+   * Calls `onList` with the current list, and again after each change by any process.
+   * @returns a function that stops watching
+   */
   watch(onList: (results: readonly T[]) => void): () => void {
     onList(this.list());
     return this.onChange(() => onList(this.list()));
   }
 
-  /** Calls back after any process has changed a result of this kind. @returns a function that stops it */
+  /** Calls back after any process has changed a result of this kind. @returns a function that stops watching */
   onChange(listener: () => void): () => void {
-    let last = JSON.stringify(this.list());
-    const look = () => {
-      const before = last;
-      last = JSON.stringify(this.list());
-      if (last !== before) listener();
+    let lastJson = JSON.stringify(this.list());
+    const checkForChange = () => {
+      const previousJson = lastJson;
+      lastJson = JSON.stringify(this.list());
+      if (lastJson !== previousJson) listener();
     };
-    this.#listeners.add(look);
-    const unwatch = this.#file.watch(look);
+    this.#listeners.add(checkForChange);
+    const unwatch = this.#file.watch(checkForChange);
     return () => {
-      this.#listeners.delete(look);
+      this.#listeners.delete(checkForChange);
       unwatch();
     };
   }
@@ -66,46 +72,46 @@ export class ResultLines<T extends { readonly at: number }> {
   }
 
   /**
-   * Changes a result while no other process does. Does nothing if there is none with this key.
+   * Changes a result under the file's lock. Does nothing if there is none with this key.
    * @throws Error of the file system
    */
   update(key: string, change: (result: T) => T): Promise<void> {
     return this.#replace(key, (old) => old && change(old));
   }
 
-  /** Succeeds if there is none with this key. @throws Error of the file system */
+  /** Removes a result. Succeeds if there is none with this key. @throws Error of the file system */
   remove(key: string): Promise<void> {
     return this.#replace(key, () => undefined);
   }
 
   async #replace(key: string, next: (old: T | undefined) => T | undefined): Promise<void> {
     const { schema, most, keyOf } = this.kind;
-    // A line with other keys is from a later version.
+    // Match the keys exactly: a line with additional keys is from a later version, and is left alone.
     const exact = v.strictObject(schema.entries);
-    const isOwn = (stored: unknown): stored is T => v.is(exact, stored);
+    const isOfThisKind = (stored: unknown): stored is T => v.is(exact, stored);
     await this.#file.change((text) => {
       let replaced: T | undefined;
-      const others = linesOf(text).filter((line) => {
+      const otherLines = linesOf(text).filter((line) => {
         const stored = parsed(line);
-        if (!isOwn(stored) || keyOf(stored) !== key) return true;
+        if (!isOfThisKind(stored) || keyOf(stored) !== key) return true;
         replaced = stored;
         return false;
       });
       const added = next(replaced);
-      const lines = added === undefined ? others : [...others, JSON.stringify(added)];
-      const whole = lines.filter((line) => parsed(line) !== undefined);
-      const old = new Set(whole.filter((line) => isOwn(parsed(line))).slice(0, -most));
-      const rest = whole.filter((line) => !old.has(line));
-      return { text: rest.map((line) => `${line}\n`).join(''), isDamaged: whole.length < lines.length };
+      const lines = added === undefined ? otherLines : [...otherLines, JSON.stringify(added)];
+      const validLines = lines.filter((line) => parsed(line) !== undefined);
+      const expiredLines = new Set(validLines.filter((line) => isOfThisKind(parsed(line))).slice(0, -most));
+      const retainedLines = validLines.filter((line) => !expiredLines.has(line));
+      return { text: retainedLines.map((line) => `${line}\n`).join(''), isDamaged: validLines.length < lines.length };
     });
-    for (const look of this.#listeners) look();
+    for (const checkForChange of this.#listeners) checkForChange();
   }
 
-  #resultsIn(text: string | null): readonly T[] {
+  #parseResults(text: string | null): readonly T[] {
     const results = new Map<string, T>();
     for (const line of linesOf(text)) {
-      const read = v.safeParse(this.kind.schema, parsed(line));
-      if (read.success) results.set(this.kind.keyOf(read.output), read.output);
+      const result = v.safeParse(this.kind.schema, parsed(line));
+      if (result.success) results.set(this.kind.keyOf(result.output), result.output);
     }
     return [...results.values()].toSorted((a, b) => b.at - a.at).slice(0, this.kind.most);
   }

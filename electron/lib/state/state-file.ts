@@ -4,21 +4,27 @@ import { basename, dirname, resolve } from 'node:path';
 import { asideName, damagedWords } from './damaged-files.ts';
 import { withProcessLock } from './process-lock.mjs';
 
-/** Milliseconds to wait for another process, which only reads and writes one small file. */
-const lockLimit = 10_000;
+/** How long to wait for another process, which only reads and writes one small file. */
+const lockTimeoutMs = 10_000;
 
 export interface StateFileOptions {
-  /** Default: only this user can read and write it. */
+  /** The file's permissions. Default: only this user can read and write it. */
   readonly mode?: number;
-  /** Writing fails if its folder is missing. For a folder whose removal means that the thing it describes is gone. */
+  /**
+   * Makes writing fail if the file's folder is missing, instead of creating it. For a folder whose removal means that
+   * the thing it describes is gone.
+   */
   readonly needsFolder?: true;
 }
 
-/** A file in the user's state folder. All processes of the user share it, and any of them can be killed at any time. */
+/**
+ * A file in the user's state folder, with locked and atomic writes, because all of the user's processes share it and
+ * any of them can be killed at any time.
+ */
 export class StateFile {
   readonly path: string;
 
-  /** @param path missing folders are created */
+  /** @param path missing folders are created on the first write */
   constructor(
     path: string,
     private readonly options: StateFileOptions = {},
@@ -27,8 +33,8 @@ export class StateFile {
   }
 
   /**
-   * Its text, without a byte order mark. Null if it does not exist.
-   * @throws Error of the file system: a file that cannot be read is not empty
+   * Reads the file's text, without a byte order mark. Null if it does not exist.
+   * @throws Error of the file system, so that an unreadable file is not mistaken for a missing one
    */
   async read(): Promise<string | null> {
     try {
@@ -40,7 +46,8 @@ export class StateFile {
   }
 
   /**
-   * The value of a JSON file. Undefined if there is none. A file that is not JSON is moved aside, and the user is told.
+   * Reads the file as JSON. Undefined if it does not exist. A file that is not JSON is moved aside, and the user is
+   * told.
    * @throws Error of the file system
    */
   async readJson(): Promise<unknown> {
@@ -48,54 +55,55 @@ export class StateFile {
     if (text === null) return undefined;
     const value = parsed(text);
     if (value !== undefined) return value;
-    return this.#locked(async () => {
-      // Another process may have replaced it meanwhile.
-      const now = await this.read();
-      if (now === null || parsed(now) !== undefined) return now === null ? undefined : parsed(now);
-      await this.#keepAside();
+    return this.#withLock(async () => {
+      // Read it again under the lock, because another process may have replaced it meanwhile.
+      const currentText = await this.read();
+      if (currentText === null || parsed(currentText) !== undefined)
+        return currentText === null ? undefined : parsed(currentText);
+      await this.#preserveDamaged();
       await rm(this.path);
       return undefined;
     });
   }
 
-  /** Replaces the file in one step, so that a crash leaves the old or the new one. */
+  /** Replaces the file atomically, so that a crash leaves either the old or the new content. */
   write(content: string | Uint8Array): Promise<void> {
-    return this.#locked(() => this.#replace(content));
+    return this.#withLock(() => this.#replace(content));
   }
 
   /** Like {@link write}, but only if the file does not exist. @returns whether it was written */
   create(content: string | Uint8Array): Promise<boolean> {
-    return this.#locked(async () => {
+    return this.#withLock(async () => {
       if ((await this.read()) !== null) return false;
       await this.#replace(content);
       return true;
     });
   }
 
-  /** Removes the file, and what a killed writer has left of it. Succeeds if there is none. */
+  /** Removes the file, and the temporary file that a killed writer has left. Succeeds if there is none. */
   remove(): Promise<void> {
-    return this.#locked(async () => {
+    return this.#withLock(async () => {
       for (const path of [this.path, `${this.path}.next`]) await rm(path, { force: true });
     });
   }
 
   /**
-   * Reads and replaces the file while no other process does.
-   * @param change gets the text, and returns the new one. With `isDamaged`, the old file is kept beside it, and the
-   *   user is told
+   * Reads and replaces the file under its lock.
+   * @param change receives the text, and returns the new one. With `isDamaged`, the old file is preserved beside it,
+   *   and the user is told
    * @throws Error of the file system, or of `change`. The file is then unchanged
    */
   change(change: (text: string | null) => { readonly text: string; readonly isDamaged?: boolean }): Promise<void> {
-    return this.#locked(async () => {
+    return this.#withLock(async () => {
       const { text, isDamaged = false } = change(await this.read());
-      if (isDamaged) await this.#keepAside();
+      if (isDamaged) await this.#preserveDamaged();
       await this.#replace(text);
     });
   }
 
   /**
-   * Calls back after each change by any process. If the folder cannot be watched, it never does.
-   * @returns a function that stops this
+   * Calls back after each change by any process, or never if the folder cannot be watched.
+   * @returns a function that stops watching
    */
   watch(onChange: () => void): () => void {
     let watcher: FSWatcher | null = null;
@@ -120,34 +128,34 @@ export class StateFile {
     if (this.options.needsFolder !== true) await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
   }
 
-  async #locked<T>(work: () => Promise<T>): Promise<T> {
+  async #withLock<T>(work: () => Promise<T>): Promise<T> {
     await this.#makeFolder();
-    const tooLong = () => new Error(`Another process has been writing ${this.path} for ${lockLimit / 1000} s.`);
-    return withProcessLock(this.path, work, { limit: lockLimit, tooLong });
+    const tooLong = () => new Error(`Another process has been writing ${this.path} for ${lockTimeoutMs / 1000} s.`);
+    return withProcessLock(this.path, work, { limit: lockTimeoutMs, tooLong });
   }
 
   async #replace(content: string | Uint8Array, path = this.path): Promise<void> {
-    // Always the same name, so that the next writer removes what a killed one has left.
-    const next = `${this.path}.next`;
-    await rm(next, { force: true });
-    const file = await open(next, 'wx', this.options.mode ?? 0o600);
+    // The temporary file always has the same name, so that the next writer removes what a killed one has left.
+    const tempPath = `${this.path}.next`;
+    await rm(tempPath, { force: true });
+    const file = await open(tempPath, 'wx', this.options.mode ?? 0o600);
     try {
       await file.writeFile(content);
       await file.sync();
     } finally {
       await file.close();
     }
-    await rename(next, path);
+    await rename(tempPath, path);
   }
 
-  async #keepAside(): Promise<void> {
-    const aside = asideName(this.path);
-    await this.#replace(await readFile(this.path), aside);
-    process.stderr.write(`${damagedWords(aside)}\n`);
+  async #preserveDamaged(): Promise<void> {
+    const damagedPath = asideName(this.path);
+    await this.#replace(await readFile(this.path), damagedPath);
+    process.stderr.write(`${damagedWords(damagedPath)}\n`);
   }
 }
 
-/** The text of a file as it is, also with a byte order mark. Null if it cannot be read. */
+/** Reads a file's text as it is, including a byte order mark. Null if it cannot be read. */
 export function textAt(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
@@ -156,11 +164,11 @@ export function textAt(path: string): string | null {
   }
 }
 
-/** The lines of a file that are not empty. */
+/** Splits a text into its non-empty lines. */
 export const linesOf = (text: string | null): readonly string[] =>
   (text ?? '').split(/\r?\n/).filter((line) => line.trim() !== '');
 
-/** The value of a JSON text. Undefined if it is not one. */
+/** Parses a JSON text. Undefined if it is not valid. */
 export function parsed(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -3,9 +3,10 @@ import { dirname, join } from 'node:path';
 import type { TarFile } from '../tar.ts';
 
 /**
- * Replaces a folder by these files, which only the user can read. After a kill it is whole or missing. The caller holds
- * a lock.
- * @param draft always the same path, so that the next writer removes what a killed one has left
+ * Replaces a folder with these files, which only the user can read. If the process is killed, the folder is either
+ * complete or missing. The caller must hold a lock.
+ * @param draft the temporary folder. Always pass the same path, so that the next writer removes what a killed one has
+ *   left
  */
 export async function writeFolder(folder: string, draft: string, files: readonly TarFile[]): Promise<void> {
   for (const old of [draft, folder]) await rm(old, { recursive: true, force: true });

@@ -3,17 +3,17 @@ import { Findings } from './findings.ts';
 import type { Shape } from './shape.ts';
 import { treeOf } from './tree.ts';
 
-/** A file as far as it could be read. */
+/** The result of validating a YAML file against a shape. */
 export interface CheckedYaml<T> {
-  /** With stand-ins for the values that are mistakes. Null if the YAML is broken, or is not a map. */
+  /** The parsed value, with placeholders for invalid values. Null if the YAML is broken, or is not a map. */
   readonly value: T | null;
-  /** Its mistakes. Further checks add theirs. */
+  /** The validation errors. Further checks add theirs. */
   readonly found: Findings;
 }
 
 /**
- * Reads a lab file, an experiment, a `recipe.yaml` or the front matter of a walkthrough, and finds all mistakes of its
- * keys.
+ * Validates a YAML file against its shape (schema), and collects all errors instead of stopping at the first. It reads
+ * lab files, experiments, `recipe.yaml` and the front matter of walkthroughs.
  */
 export function checkYaml<T>(yaml: YamlText, shape: Shape<T>): CheckedYaml<T> {
   const { tree, faults } = treeOf(yaml);
@@ -21,10 +21,10 @@ export function checkYaml<T>(yaml: YamlText, shape: Shape<T>): CheckedYaml<T> {
   for (const { at, message, fix } of [...yaml.faults, ...faults]) found.unreadable([], at, [message, fix]);
   if (found.mistakes.length > 0) return { value: null, found };
   if (tree.kind === 'map') return { value: shape.read(tree, { path: [], at: tree.at, found }), found };
-  const keys = Object.entries(shape.section?.keys ?? {}).filter(([, { otherwise }]) => otherwise === undefined);
+  const requiredKeys = Object.entries(shape.section?.keys ?? {}).filter(([, { otherwise }]) => otherwise === undefined);
   found.unreadable([], tree.at, [
     `${shape.what.replace(/^./, (letter) => letter.toUpperCase())} consists of lines \`key: value\`.`,
-    `It needs ${keys.map(([key]) => `\`${key}\``).join(', ')}.`,
+    `It needs ${requiredKeys.map(([key]) => `\`${key}\``).join(', ')}.`,
   ]);
   return { value: null, found };
 }

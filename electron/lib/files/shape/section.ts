@@ -3,92 +3,101 @@ import { didYouMean } from '../../did-you-mean.ts';
 import { inside, isNothing, refuseForm, refuseValue, type Key, type Section, type Shape, type Spot } from './shape.ts';
 import type { MapTree, Tree } from './tree.ts';
 
-/** A key that a file must have. */
+/** Declares a key of a {@link section} that a file must have. */
 export const required = <T>(shape: Shape<T>, help: string): Key<T> => ({ shape, help });
 
-/** A key with the value that it has if it is missing. */
+/** Declares an optional key of a {@link section}, with its default value. */
 export const optional = <T, const D>(shape: Shape<T>, value: D, help: string): Key<T | D> => ({
   shape,
   help,
   otherwise: { value },
 });
 
-/** Whether a key is the author's own, e.g. to hold an anchor. Every section skips these. */
+/** Whether a key is the author's own (`x-…`), e.g. to hold an anchor. Every section skips these. */
 export const isExtension = (key: string): boolean => key.startsWith('x-');
 
 type Values<K> = { readonly [Name in keyof K]: K[Name] extends Key<infer T> ? T : never };
 
 interface SectionOptions {
   /**
-   * The keys that other formats have for the same thing, e.g. `command` for `run`. They are refused with that advice.
+   * Maps the keys that other formats use to the ones here, e.g. `command` to `run`. They are refused, with the right
+   * key as advice.
    */
   readonly synonyms?: Readonly<Record<string, string>>;
   /** Other spellings that are accepted, by key. */
   readonly spellings?: Readonly<Record<string, RegExp>>;
   /**
-   * For a map that other programs read, too. Their keys are skipped. A key only counts as misspelled if its value also
-   * passes the test of the similar key: `nods: 5`, but not `notes: …`.
+   * For a map that other programs read too, whose unknown keys are therefore skipped. An unknown key only counts as
+   * misspelled if its value also passes the test given here for the similar key: `nods: 5` does, but `notes: …` does
+   * not.
    */
   readonly resembles?: Readonly<Record<string, (value: Tree) => boolean>>;
 }
 
-/** A map with these keys. An optional key without a value counts as missing. @param name follows "a key of" */
+/**
+ * Defines the shape (parser and JSON Schema) of a YAML map with fixed keys. An optional key without a value counts as
+ * missing.
+ * @param name names the map in messages, after "a key of"
+ */
 export function section<K extends Section['keys']>(
   name: string,
   keys: K,
   options: SectionOptions = {},
 ): Shape<Values<K>> {
-  const all = Object.entries(keys);
-  const needed = all.flatMap(([key, { otherwise }]) => (otherwise === undefined ? [key] : []));
-  const valuesBy = (value: (key: string, definition: Key<unknown>) => unknown) =>
-    Object.fromEntries(all.map(([key, definition]) => [key, value(key, definition)])) as Values<K>;
-  const blank = valuesBy((_key, { shape, otherwise }) => (otherwise === undefined ? shape.blank : otherwise.value));
+  const keyEntries = Object.entries(keys);
+  const requiredKeys = keyEntries.flatMap(([key, { otherwise }]) => (otherwise === undefined ? [key] : []));
+  const mapKeys = (value: (key: string, definition: Key<unknown>) => unknown) =>
+    Object.fromEntries(keyEntries.map(([key, definition]) => [key, value(key, definition)])) as Values<K>;
+  const blank = mapKeys((_key, { shape, otherwise }) => (otherwise === undefined ? shape.blank : otherwise.value));
   return {
     what: name,
     blank,
     section: { name, keys },
     schema: {
       type: 'object',
-      properties: valuesBy((_key, { shape, help }) => ({ description: help, ...shape.schema })),
-      ...(needed.length === 0 ? {} : { required: needed }),
+      properties: mapKeys((_key, { shape, help }) => ({ description: help, ...shape.schema })),
+      ...(requiredKeys.length === 0 ? {} : { required: requiredKeys }),
       patternProperties: { '^x-': {} },
       additionalProperties: options.resembles !== undefined,
     },
     read(tree, spot) {
       if (tree.kind !== 'map') {
-        const example = (needed.length > 0 ? needed : Object.keys(keys)).map((key) => `${key}: …`).join(', ');
+        const example = (requiredKeys.length > 0 ? requiredKeys : Object.keys(keys))
+          .map((key) => `${key}: …`)
+          .join(', ');
         refuseForm(tree, spot, 'keys with values', `Write \`{ ${example} }\`.`);
         return blank;
       }
-      const meant = refuseUnknownKeys(tree, spot, { name, keys }, options);
-      return valuesBy((key, { shape, help, otherwise }) => {
-        const branch = tree.entries.get(key) ?? tree.entries.get(meant.get(key) ?? key);
+      const writtenKeyByIntended = refuseUnknownKeys(tree, spot, { name, keys }, options);
+      return mapKeys((key, { shape, help, otherwise }) => {
+        const branch = tree.entries.get(key) ?? tree.entries.get(writtenKeyByIntended.get(key) ?? key);
         if (otherwise !== undefined && (branch === undefined || isNothing(branch.value))) return otherwise.value;
         if (branch !== undefined) return shape.read(branch.value, inside(spot, key, branch.at));
-        refuseValue(inside(spot, key, spot.at), spot.at, 'is missing', `Add it (${gistOf(help)}).`);
+        refuseValue(inside(spot, key, spot.at), spot.at, 'is missing', `Add it (${summariseHelp(help)}).`);
         return shape.blank;
       });
     },
   };
 }
 
-/** The values of a map without defaults and stand-ins: only those that the file has, and that could be read. */
+/** Returns only the values of a map that the file has and that could be read, without defaults and placeholders. */
 export function onlyWritten<T extends object>(values: T, { path, found }: Pick<Spot, 'path' | 'found'>): Written<T> {
-  const isThere = ([key, value]: readonly [string, unknown]) =>
+  const isWritten = ([key, value]: readonly [string, unknown]) =>
     value !== null && found.has([...path, key]) && found.wasRead([...path, key]);
-  return Object.fromEntries(Object.entries(values).filter(isThere)) as Written<T>;
+  return Object.fromEntries(Object.entries(values).filter(isWritten)) as Written<T>;
 }
 
-/** See {@link onlyWritten}. */
+/** The result of {@link pickWrittenValues}. */
 export type Written<T> = { readonly [Name in keyof T]?: NonNullable<T[Name]> };
 
-/** The first sentence, for the middle of another one. */
-const gistOf = (help: string) =>
+/** Returns the first sentence of a help text, for use in the middle of another sentence. */
+const summariseHelp = (help: string) =>
   help.replace(/(?<!e\.g)\.(?: .*)?$/, '').replace(/^./, (letter) => letter.toLowerCase());
 
 /**
- * @returns the other spellings, by the keys that were probably meant. Their values are read all the same, so that one
- *   typo is one mistake.
+ * Reports the unknown keys of a map.
+ * @returns for each key that was probably meant, the spelling that the file has. Its value is read anyway, so that one
+ *   typo causes only one error
  */
 function refuseUnknownKeys(
   tree: MapTree,
@@ -98,25 +107,25 @@ function refuseUnknownKeys(
 ): ReadonlyMap<string, string> {
   const known = Object.keys(keys);
   const unused = known.filter((one) => !tree.entries.has(one));
-  const meant = new Map<string, string>();
+  const writtenKeyByIntended = new Map<string, string>();
   for (const [key, { at, value }] of tree.entries) {
     if (known.includes(key) || isExtension(key)) continue;
     const spelled = known.find((one) => spellings[one]?.test(key));
     if (spelled !== undefined) {
-      if (!meant.has(spelled)) meant.set(spelled, key);
+      if (!writtenKeyByIntended.has(spelled)) writtenKeyByIntended.set(spelled, key);
       continue;
     }
-    const possible = resembles === undefined ? unused : unused.filter((one) => resembles[one]?.(value));
-    const near = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, possible);
-    if (near == null && resembles !== undefined) continue;
-    const isRest = tree.inBraces && isNothing(value);
-    const fix = isRest
+    const candidates = resembles === undefined ? unused : unused.filter((one) => resembles[one]?.(value));
+    const suggestion = Object.hasOwn(synonyms, key) ? synonyms[key] : didYouMean(key, candidates);
+    if (suggestion == null && resembles !== undefined) continue;
+    const isTextAfterComma = tree.inBraces && isNothing(value);
+    const fix = isTextAfterComma
       ? 'Between braces, a comma ends a value. Put the text before it in quotes, together with this part.'
-      : near == null
+      : suggestion == null
         ? `Its keys: ${known.join(', ')}.`
-        : `Did you mean "${near}"?`;
-    if (near != null && !isRest) meant.set(near, key);
+        : `Did you mean "${suggestion}"?`;
+    if (suggestion != null && !isTextAfterComma) writtenKeyByIntended.set(suggestion, key);
     found.unreadable([...path, key], at, [`"${shown(key)}" is not a key of ${name}.`, fix]);
   }
-  return meant;
+  return writtenKeyByIntended;
 }

@@ -7,81 +7,90 @@ import { onlyWritten } from './section.ts';
 import { mapOf, refined, refuseForm, refuseValue, suggest, type Shape, type Spot } from './shape.ts';
 import type { Leaf, Tree } from './tree.ts';
 
-/** Characters that act on a terminal, or hide and reorder text. Whoever approves a recipe must see what it runs. */
-const hidden = /(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}\u00ad\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/u;
+/**
+ * Matches characters that act on a terminal, or hide and reorder text. They are refused, because whoever approves a
+ * recipe must see what it runs.
+ */
+const hiddenCharacter = /(?![\t\n])[\p{Cc}\p{Zl}\p{Zp}\u00ad\u061c\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]/u;
 
-/** E.g. `U+001B`. */
+/** Formats a character's code point, e.g. `U+001B`. */
 export const codeOf = (character: string): string =>
   `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 
-/** The position of the first character that cannot be seen, or -1. */
-export const firstHidden = (text: string): number => text.search(hidden);
+/** Returns the index of the first invisible character, or -1. */
+export const firstHidden = (text: string): number => text.search(hiddenCharacter);
 
-/** Null if it is refused. */
-function leafOf(tree: Tree, spot: Spot, what: string, fix: string): Leaf | null {
+/** Returns the tree if it is a non-empty scalar. Otherwise reports an error, and returns null. */
+function requireLeaf(tree: Tree, spot: Spot, what: string, fix: string): Leaf | null {
   if (tree.kind === 'leaf' && tree.value !== null) return tree;
   refuseForm(tree, spot, what, fix);
   return null;
 }
 
-const asText = (tree: Tree) =>
+const getTextFix = (tree: Tree) =>
   tree.kind === 'leaf' ? 'Write the text after the colon.' : 'If it is a text with `: `, `[` or `{`, put it in quotes.';
 
-/** Any text, exactly as it is written. */
+/** The shape of any text, exactly as it is written. */
 export const text: Shape<string> = {
   what: 'text',
   blank: '',
   schema: { type: 'string' },
-  read: (tree, spot) => leafOf(tree, spot, 'text', asText(tree))?.text ?? '',
+  read: (tree, spot) => requireLeaf(tree, spot, 'text', getTextFix(tree))?.text ?? '',
 };
 
-function oneLine(most: number, tidy: (written: string) => string, refusesHidden: boolean): Shape<string> {
+function oneLine(maxLength: number, tidy: (written: string) => string, refusesHidden: boolean): Shape<string> {
   return {
     ...text,
-    schema: { type: ['string', 'number'], minLength: 1, ...(most === Infinity ? {} : { maxLength: most }) },
+    schema: { type: ['string', 'number'], minLength: 1, ...(maxLength === Infinity ? {} : { maxLength: maxLength }) },
     read(tree, spot) {
-      const leaf = leafOf(tree, spot, 'text', asText(tree));
+      const leaf = requireLeaf(tree, spot, 'text', getTextFix(tree));
       if (leaf === null) return '';
-      const read = tidy(leaf.text);
+      const tidied = tidy(leaf.text);
       const refuse = (why: string, fix: string) => refuseValue(spot, leaf.at, why, fix);
-      const control = refusesHidden ? read[firstHidden(read)] : undefined;
+      const control = refusesHidden ? tidied[firstHidden(tidied)] : undefined;
       if (control !== undefined) refuse(`has the invisible character ${codeOf(control)}`, 'Remove it.');
-      else if (read === '') refuse('is empty', 'Write a text.');
-      else if (read.length > most) refuse(`has ${read.length} characters`, `Shorten it to ${most}.`);
-      return read;
+      else if (tidied === '') refuse('is empty', 'Write a text.');
+      else if (tidied.length > maxLength) refuse(`has ${tidied.length} characters`, `Shorten it to ${maxLength}.`);
+      return tidied;
     },
   };
 }
 
-/** One line for people, in a file that has to be approved. YAML can fold it over several. */
-export const line = (most: number): Shape<string> =>
-  oneLine(most, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), true);
+/**
+ * The shape of one line of text for people, in a file that has to be approved, so invisible characters are refused.
+ * YAML can fold it over several lines.
+ */
+export const line = (maxLength: number): Shape<string> =>
+  oneLine(maxLength, (written) => written.trim().replaceAll(/[\t\n]+/g, ' '), true);
 
-/** One line in any other file. Control characters become spaces, because it is printed on terminals. */
-export const phrase = (most = Infinity): Shape<string> =>
-  oneLine(most, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), false);
+/**
+ * The shape of one line of text in any other file. Control characters become spaces, because it is printed on
+ * terminals.
+ */
+export const phrase = (maxLength = Infinity): Shape<string> =>
+  oneLine(maxLength, (written) => written.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim(), false);
 
-/** `check-recipe-file.ts` checks what is in it. */
+/** The shape of a non-empty script. `check-recipe-file.ts` checks its content. */
 export const script: Shape<string> = {
   what: 'script',
   blank: '',
   schema: { type: ['string', 'boolean'], minLength: 1 },
   read(tree, spot) {
     const fix = 'Write `|` after the colon, and the script in the indented lines below it.';
-    const leaf = leafOf(tree, spot, 'a script', fix);
+    const leaf = requireLeaf(tree, spot, 'a script', fix);
     if (leaf?.text.trim() === '') refuseValue(spot, leaf.at, 'is empty', fix);
     return leaf?.text ?? '';
   },
 };
 
-/** A word that matches a pattern. @param rule the pattern in words, after "Use" */
+/** The shape of a word that matches a pattern. @param rule describes the pattern in messages, after "Use" */
 export function word(what: string, pattern: RegExp, rule: string): Shape<string> {
   return {
     what,
     blank: '',
     schema: { type: 'string', pattern: pattern.source },
     read(tree, spot) {
-      const leaf = leafOf(tree, spot, `a ${what}`, `Use ${rule}.`);
+      const leaf = requireLeaf(tree, spot, `a ${what}`, `Use ${rule}.`);
       if (leaf === null) return '';
       if (!pattern.test(leaf.text))
         spot.found.unreadable(spot.path, leaf.at, [`"${shown(leaf.text)}" is not a valid ${what}.`, `Use ${rule}.`]);
@@ -90,7 +99,7 @@ export function word(what: string, pattern: RegExp, rule: string): Shape<string>
   };
 }
 
-/** One of these words. */
+/** The shape of one of these words. */
 export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): Shape<W> {
   const what = words.map((one) => `\`${one}\``).join(', ');
   return {
@@ -99,18 +108,18 @@ export function oneOf<const W extends string>(...words: readonly [W, ...W[]]): S
     schema: { enum: words },
     read(tree, spot) {
       const text = tree.kind === 'leaf' ? tree.text : '';
-      const found = words.find((one) => one === text);
-      if (found === undefined) refuseForm(tree, spot, `one of ${what}`, suggest(text, words, 'Use one of these'));
-      return found ?? words[0];
+      const match = words.find((one) => one === text);
+      if (match === undefined) refuseForm(tree, spot, `one of ${what}`, suggest(text, words, 'Use one of these'));
+      return match ?? words[0];
     },
   };
 }
 
-/** A duration, size, rate or count, as {@link readAmount} reads it. */
-export function amount(wanted: Wanted): Shape<number> {
-  const { unit, min, max, needsUnit } = wanted;
+/** The shape of a duration, size, rate or count, as {@link readAmount} reads it. */
+export function amount(limitsAndUnit: Wanted): Shape<number> {
+  const { unit, min, max, needsUnit } = limitsAndUnit;
   const measure = measureOf(unit);
-  const number = wanted.fractions ? 'number' : 'integer';
+  const number = limitsAndUnit.fractions ? 'number' : 'integer';
   const limits = { minimum: min, maximum: max };
   const pattern = `^(?:[0-9.]+ ?(?:${measure?.pattern}) ?)${measure?.hasSums ? '+' : ''}$`;
   return {
@@ -125,20 +134,20 @@ export function amount(wanted: Wanted): Shape<number> {
           ? { type: 'string', pattern }
           : { type: [number, 'string'], ...limits, pattern },
     read(tree, spot) {
-      const leaf = leafOf(tree, spot, measure?.what ?? 'a number', 'Write one after the colon.');
+      const leaf = requireLeaf(tree, spot, measure?.what ?? 'a number', 'Write one after the colon.');
       if (leaf === null) return min;
-      const read = readAmount(leaf.text, wanted);
-      if ('value' in read) return read.value;
-      refuseValue(spot, leaf.at, read.why, read.fix);
+      const parsed = readAmount(leaf.text, limitsAndUnit);
+      if ('value' in parsed) return parsed.value;
+      refuseValue(spot, leaf.at, parsed.why, parsed.fix);
       return min;
     },
   };
 }
 
-/** A whole number. With a unit, it can also be written in others, e.g. `2m` for 120 s. */
+/** The shape of a whole number. With a unit, it can also be written in other units, e.g. `2m` for 120 s. */
 export const integer = (min: number, max: number, unit = ''): Shape<number> => amount({ unit, min, max });
 
-/** A number, or a word that does not begin with a digit. */
+/** The shape of a number, or of a word that does not begin with a digit. */
 export function numberOr<W extends string>(number: Shape<number>, other: Shape<W>): Shape<number | W> {
   return {
     what: `number, or ${other.what}`,
@@ -148,7 +157,7 @@ export function numberOr<W extends string>(number: Shape<number>, other: Shape<W
   };
 }
 
-/** Also `yes`, `no`, `on`, `off`, 1 and 0. */
+/** The shape of a boolean. It also accepts `yes`, `no`, `on`, `off`, 1 and 0. */
 export const truth: Shape<boolean> = {
   what: '`true`, `false`',
   blank: false,
@@ -160,20 +169,20 @@ export const truth: Shape<boolean> = {
   },
 };
 
-/** The value of a setting as it was typed. Only the setting knows its type. */
+/** The shape of a setting's value, which preserves its spelling, since only the setting knows its type. */
 export const settingValue: Shape<Setting> = {
   what: 'value',
   blank: '',
   schema: { type: ['string', 'number', 'boolean'] },
   read(tree, spot) {
-    const leaf = leafOf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.');
+    const leaf = requireLeaf(tree, spot, 'one value', 'Write a text, a number, `true` or `false`.');
     return leaf === null ? '' : asTyped(leaf.value, leaf.text);
   },
 };
 
-/** The settings of a lab or of an action, without those that are mistakes. */
+/** The shape of the settings of a lab or of an action. Invalid ones are left out. */
 export const settingValues: Shape<Readonly<Record<string, Setting>>> = refined(
   mapOf(text, settingValue, 'values by name'),
   {},
-  (all, spot) => onlyWritten(Object.fromEntries(all), spot) as Record<string, Setting>,
+  (entries, spot) => onlyWritten(Object.fromEntries(entries), spot) as Record<string, Setting>,
 );
