@@ -21,18 +21,18 @@ const fileSchema = v.object({
 });
 
 /**
- * The labs that each engine had when it last responded: a file for each place in a folder of the user. A new process
- * then knows which engines to ask, and shows the labs of those that do not respond as unreachable.
+ * An on-disk cache of the labs that each engine had when it last responded, with one file per engine target. It tells a
+ * new process which engines to query, and lets it show the labs of unresponsive engines as unreachable.
  */
 export class LabStore {
-  /** What this process wrote last, by place: the ids, and the time in the file system. */
+  /** What this process last wrote, by target name: the object ids, and the file's modification time. */
   readonly #written = new Map<string, { readonly ids: string; readonly at: number }>();
   #writing: Promise<void> = Promise.resolve();
 
-  /** @param folder absolute */
+  /** @param folder the absolute path of the cache folder */
   constructor(private readonly folder: string) {}
 
-  /** The labs by `EngineTarget.name`. Skips files that cannot be read. */
+  /** Reads the cached labs, keyed by `EngineTarget.name`. Unreadable files are skipped. */
   async read(): Promise<ReadonlyMap<string, Found>> {
     const names = await readdir(this.folder).catch(() => []);
     const files = await Promise.all(names.filter((name) => name.endsWith('.json')).map((name) => this.#readFile(name)));
@@ -40,70 +40,84 @@ export class LabStore {
   }
 
   /**
-   * Replaces what is known of a place.
-   * @param askedAt when the engine was asked, in milliseconds. What another process has written since then is newer
-   * @param isNeeded whether a place without labs is kept
+   * Replaces the cached listing of a target, in the background.
+   * @param requestedAt when the engine was queried. A file that another process has written since then is newer, and is
+   *   left alone
+   * @param isNeeded whether to keep the file of a target that has no labs
    */
   write(
-    place: string,
+    targetName: string,
     { nodes, networks }: Found,
-    askedAt: number,
+    requestedAt: number,
     isNeeded: () => Promise<boolean> = () => Promise.resolve(false),
   ): void {
     const ids = [...nodes, ...networks].map(({ id }) => id).join(' ');
-    const path = this.#pathOf(place);
+    const path = this.#getPath(targetName);
     const write = async () => {
-      const before = this.#written.get(place);
-      const changedAt = await changeTime(path);
-      if (before?.ids === ids || (changedAt > askedAt && changedAt !== before?.at)) return;
-      // Nothing is known of this place, and there is nothing to know.
+      const before = this.#written.get(targetName);
+      const changedAt = await getModifiedAt(path);
+      if (before?.ids === ids || (changedAt > requestedAt && changedAt !== before?.at)) return;
+      // The target has neither labs nor a file, so there is nothing to do.
       if (ids === '' && changedAt === 0) return;
       if (ids === '' && !(await isNeeded())) await new StateFile(path).remove();
       else {
-        const file = { version: 1, place, nodes: nodes.map(nodeOf), networks: networks.map(networkOf) };
-        // Labels can contain secrets of a lab's settings.
-        const [kept, text] = [new StateFile(path), JSON.stringify(file)];
-        // Most commands change no lab, and need not wait for the disk.
-        if ((await kept.read()) !== text) await kept.write(text);
+        const file = {
+          version: 1,
+          place: targetName,
+          nodes: nodes.map(toStoredNode),
+          networks: networks.map(toStoredNetwork),
+        };
+        // `StateFile` is private to the user, which matters because labels can contain secrets from a lab's settings.
+        const [stateFile, text] = [new StateFile(path), JSON.stringify(file)];
+        // Skip the write if nothing changed, since most commands change no lab and need not wait for the disk.
+        if ((await stateFile.read()) !== text) await stateFile.write(text);
       }
-      this.#written.set(place, { ids, at: await changeTime(path) });
+      this.#written.set(targetName, { ids, at: await getModifiedAt(path) });
     };
-    // Without this file, the labs are still in their engines.
+    // Write errors are ignored: this is only a cache, and the labs are still in their engines.
     this.#writing = this.#writing.then(write).catch(() => undefined);
   }
 
-  /** Records that a place is about to get a lab, so that the next process asks it even if this one is killed. */
-  expectLab(place: string): Promise<void> {
+  /** Records that a target is about to get a lab, so that the next process queries it even if this one is killed. */
+  expectLab(targetName: string): Promise<void> {
     const write = async () => {
-      const path = this.#pathOf(place);
-      await new StateFile(path).create(JSON.stringify({ version: 1, place, nodes: [], networks: [] }));
+      const path = this.#getPath(targetName);
+      await new StateFile(path).create(JSON.stringify({ version: 1, place: targetName, nodes: [], networks: [] }));
     };
     this.#writing = this.#writing.then(write).catch(() => undefined);
     return this.#writing;
   }
 
-  /** Forgets a place that the user has removed. */
-  async forget(place: string): Promise<void> {
-    await new StateFile(this.#pathOf(place)).remove();
+  /** Removes the file of a target that the user has removed. */
+  async forget(targetName: string): Promise<void> {
+    await new StateFile(this.#getPath(targetName)).remove();
   }
 
-  /** Resolves when everything is written. */
+  /** Resolves when all pending writes have finished. */
   written(): Promise<void> {
     return this.#writing;
   }
 
-  #pathOf(place: string): string {
-    return join(this.folder, `${encodeURIComponent(place)}.json`);
+  #getPath(targetName: string): string {
+    return join(this.folder, `${encodeURIComponent(targetName)}.json`);
   }
 
   async #readFile(name: string): Promise<readonly [string, Found] | null> {
     try {
-      const { place, nodes, networks } = v.parse(fileSchema, await new StateFile(join(this.folder, name)).readJson());
-      const unseen = { state: 'unreachable', since: null, exitCode: null, attached: [] } as const;
+      const {
+        place: targetName,
+        nodes,
+        networks,
+      } = v.parse(fileSchema, await new StateFile(join(this.folder, name)).readJson());
+      const unreachableFields = { state: 'unreachable', since: null, exitCode: null, attached: [] } as const;
       return [
-        place,
+        targetName,
         {
-          nodes: nodes.map(({ host, ...node }) => ({ ...node, ...unseen, ...(host === undefined ? {} : { host }) })),
+          nodes: nodes.map(({ host, ...node }) => ({
+            ...node,
+            ...unreachableFields,
+            ...(host === undefined ? {} : { host }),
+          })),
           networks,
           missing: [],
         },
@@ -114,14 +128,14 @@ export class LabStore {
   }
 }
 
-/** 0 if there is no such file. */
-const changeTime = (path: string): Promise<number> =>
+/** Returns a file's modification time, or 0 if it does not exist. */
+const getModifiedAt = (path: string): Promise<number> =>
   stat(path).then(
     ({ mtimeMs }) => mtimeMs,
     () => 0,
   );
 
-const nodeOf = ({ id, name, lab, labels, node, createdAt, memoryMiB, host }: FoundNode) => ({
+const toStoredNode = ({ id, name, lab, labels, node, createdAt, memoryMiB, host }: FoundNode) => ({
   id,
   name,
   lab,
@@ -132,4 +146,4 @@ const nodeOf = ({ id, name, lab, labels, node, createdAt, memoryMiB, host }: Fou
   host,
 });
 
-const networkOf = ({ id, name, lab, labels, subnet }: FoundNetwork) => ({ id, name, lab, labels, subnet });
+const toStoredNetwork = ({ id, name, lab, labels, subnet }: FoundNetwork) => ({ id, name, lab, labels, subnet });

@@ -2,14 +2,17 @@ import type { EngineEvent, Found, FoundNode, TargetInUse } from '../found.ts';
 import type { ConnectedEngine } from './connected-engine.ts';
 
 /**
- * Remembers which engine has which lab and node. The names of labs are unique over all engines: if two have a lab of
- * the same name, only that of the first one counts.
+ * An index of which engine has which lab and node. Lab names are unique across engines: if two have a lab of the same
+ * name, the first to report it owns the name, and the other's lab is hidden.
  */
 export class LabTargets {
   readonly #labs = new Map<string, ConnectedEngine>();
   readonly #nodes = new Map<string, ConnectedEngine>();
 
-  /** @param namesTargets whether nodes and networks get the name of their target */
+  /**
+   * @param namesTargets whether to annotate nodes and networks with their engine target, as is done while several
+   *   engines are in use
+   */
   constructor(private readonly namesTargets: () => boolean) {}
 
   ofLab(lab: string): ConnectedEngine | undefined {
@@ -20,81 +23,96 @@ export class LabTargets {
     return this.#nodes.get(id);
   }
 
-  /** Takes over what one engine has of one lab. */
-  keepLab(connected: ConnectedEngine, lab: string, found: Found, askedAt: number): Found {
+  /**
+   * Records one engine's listing of one lab, and returns it annotated. Returns an empty listing if another engine owns
+   * that name.
+   */
+  keepLab(connected: ConnectedEngine, lab: string, found: Found, requestedAt: number): Found {
     if (found.missing.length > 0) return found;
     if (found.nodes.length + found.networks.length === 0) this.#labs.delete(lab);
     else if (!this.#claim(connected, lab)) return { nodes: [], networks: [], missing: [] };
-    const others = <T extends { readonly lab: string }>(all: readonly T[]) => all.filter((one) => one.lab !== lab);
+    const others = <T extends { readonly lab: string }>(items: readonly T[]) => items.filter((one) => one.lab !== lab);
     const { nodes, networks } = connected.last;
-    this.#keep(
+    this.#record(
       connected,
       { nodes: [...others(nodes), ...found.nodes], networks: [...others(networks), ...found.networks], missing: [] },
-      askedAt,
+      requestedAt,
     );
-    return this.#named(connected, found);
+    return this.#annotate(connected, found);
   }
 
-  /** Takes over everything that one engine has. If it does not respond, returns what it last had, as unreachable. */
-  keepAll(connected: ConnectedEngine, found: Found, askedAt: number): Found {
-    const isAway = found.missing.length > 0;
-    const all = isAway ? connected.last : found;
-    const names = new Set([...all.nodes, ...all.networks].map(({ lab }) => lab));
+  /**
+   * Records one engine's full listing, and returns it annotated and without hidden labs. If the engine is unresponsive,
+   * returns its last listing with the nodes marked unreachable.
+   */
+  keepAll(connected: ConnectedEngine, found: Found, requestedAt: number): Found {
+    const isUnreachable = found.missing.length > 0;
+    const listing = isUnreachable ? connected.last : found;
+    const names = new Set([...listing.nodes, ...listing.networks].map(({ lab }) => lab));
     for (const [lab, owner] of this.#labs) if (owner === connected && !names.has(lab)) this.#labs.delete(lab);
     connected.hidden = [...names].filter((lab) => !this.#claim(connected, lab));
-    const isOurs = ({ lab }: { readonly lab: string }) => !connected.hidden.includes(lab);
-    const ours = { nodes: all.nodes.filter(isOurs), networks: all.networks.filter(isOurs), missing: [] };
-    if (!isAway) this.#keep(connected, ours, askedAt, true);
-    const nodes = isAway ? ours.nodes.map((node) => ({ ...node, state: 'unreachable' as const })) : ours.nodes;
-    return this.#named(connected, { ...ours, nodes });
+    const isVisible = ({ lab }: { readonly lab: string }) => !connected.hidden.includes(lab);
+    const visible = {
+      nodes: listing.nodes.filter(isVisible),
+      networks: listing.networks.filter(isVisible),
+      missing: [],
+    };
+    if (!isUnreachable) this.#record(connected, visible, requestedAt, true);
+    const nodes = isUnreachable
+      ? visible.nodes.map((node) => ({ ...node, state: 'unreachable' as const }))
+      : visible.nodes;
+    return this.#annotate(connected, { ...visible, nodes });
   }
 
-  keepNode(connected: ConnectedEngine, node: FoundNode, askedAt: number): FoundNode {
+  keepNode(connected: ConnectedEngine, node: FoundNode, requestedAt: number): FoundNode {
     if (connected.last.nodes.every(({ id }) => id !== node.id))
-      this.#keep(connected, { ...connected.last, nodes: [...connected.last.nodes, node] }, askedAt);
-    return this.#namedNode(connected, node);
+      this.#record(connected, { ...connected.last, nodes: [...connected.last.nodes, node] }, requestedAt);
+    return this.#annotateNode(connected, node);
   }
 
-  /** False for an event about a lab that does not count, because another engine has one of that name. */
+  /** Records an event. Returns false if it concerns a hidden lab, and so must be dropped. */
   keepEvent(connected: ConnectedEngine, event: EngineEvent): boolean {
     if (!this.#claim(connected, event.lab)) return false;
     if (event.kind === 'node') this.#nodes.set(event.id, connected);
     if (event.action === 'destroy') {
       this.#nodes.delete(event.id);
-      const isLeft = ({ id }: { readonly id: string }) => id !== event.id;
+      const remains = ({ id }: { readonly id: string }) => id !== event.id;
       const { nodes, networks } = connected.last;
-      this.#keep(
+      this.#record(
         connected,
-        { nodes: nodes.filter(isLeft), networks: networks.filter(isLeft), missing: [] },
+        { nodes: nodes.filter(remains), networks: networks.filter(remains), missing: [] },
         Date.now(),
       );
     }
     return true;
   }
 
-  /** Whether this engine has the lab of that name. Assigns the lab to it if no engine has it. */
+  /** Assigns an unowned lab name to this engine, and returns whether the engine owns the name. */
   #claim(connected: ConnectedEngine, lab: string): boolean {
     const owner = this.#labs.get(lab) ?? connected;
     this.#labs.set(lab, owner);
     return owner === connected;
   }
 
-  #keep(connected: ConnectedEngine, found: Found, askedAt: number, isListing = false): void {
-    connected.keep(found, askedAt, isListing);
+  #record(connected: ConnectedEngine, found: Found, requestedAt: number, isListing = false): void {
+    connected.keep(found, requestedAt, isListing);
     for (const { id } of found.nodes) this.#nodes.set(id, connected);
   }
 
-  #named(connected: ConnectedEngine, found: Found): Found {
+  #annotate(connected: ConnectedEngine, found: Found): Found {
     return {
       ...found,
-      nodes: found.nodes.map((node) => this.#namedNode(connected, node)),
-      networks: found.networks.map((network) => ({ ...network, ...this.#place(connected) })),
+      nodes: found.nodes.map((node) => this.#annotateNode(connected, node)),
+      networks: found.networks.map((network) => ({ ...network, ...this.#getTargetField(connected) })),
     };
   }
 
-  #namedNode = (connected: ConnectedEngine, node: FoundNode): FoundNode => ({ ...node, ...this.#place(connected) });
+  #annotateNode = (connected: ConnectedEngine, node: FoundNode): FoundNode => ({
+    ...node,
+    ...this.#getTargetField(connected),
+  });
 
-  #place({ target, isReady, engine }: ConnectedEngine): { readonly place?: TargetInUse } {
+  #getTargetField({ target, isReady, engine }: ConnectedEngine): { readonly place?: TargetInUse } {
     if (target === null || !this.namesTargets()) return {};
     return { place: { name: target.name, cli: isReady ? engine.traits.cli : null } };
   }

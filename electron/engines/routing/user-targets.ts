@@ -4,6 +4,9 @@ import { stateFolder } from '../../lib/user-folders.ts';
 import { EngineTargets } from './engine-targets.ts';
 import { LabStore } from './lab-store.ts';
 
-/** The engines of this machine, and those on which this user had labs. None is asked before `look`. */
+/**
+ * Creates the set of engines for this user: the local ones, and those on which the user had labs before. None is
+ * queried until `checkAll` is called.
+ */
 export const userTargets = (): EngineTargets =>
   new EngineTargets({ kept: new LabStore(join(stateFolder(thisHost()), 'engines')) });

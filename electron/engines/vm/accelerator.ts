@@ -3,18 +3,18 @@ import { access, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runKernel, type AcceleratorWords } from './run-kernel.ts';
 
-/** How this computer runs virtual machines. */
+/** How QEMU runs virtual machines on this computer: with KVM, or by emulating the processor. */
 export interface Accelerator extends AcceleratorWords {
   readonly kind: 'kvm' | 'emulated';
-  /** MiB that QEMU itself uses for each machine. */
+  /** The memory that QEMU itself uses for each machine. */
   readonly memoryMiB: number;
-  /** How many times as long as in containers work can take. All limits are multiplied by this. */
+  /** How much slower than containers the machines can be. All timeouts are multiplied by this. */
   readonly timeoutFactor: number;
   /** Why machines are emulated; empty with KVM. */
   readonly why: string;
-  /** KVM is there, but the user may not use it. */
+  /** KVM exists, but the user has no permission to use it. */
   readonly isDenied?: true;
-  /** KVM is there, but there is no kernel yet to try it with. Machines may turn out to be emulated. */
+  /** KVM exists, but there is no kernel yet to test it with, so machines may turn out to be emulated. */
   readonly isUntried?: true;
 }
 
@@ -29,24 +29,25 @@ const kvm: Accelerator = {
 };
 
 /**
- * QEMU's own emulation. `tb-size` limits the cache for translated code, in MiB: without it, each machine can use up to
- * 1 GB. A deploy of ovn-raft took 3 to 4 times as long as in containers, on a busy computer 10 times.
+ * QEMU's software emulation (TCG). `tb-size` limits the cache of translated code, in MiB; by default each machine can
+ * use up to 1 GB. Deploying ovn-raft took 3 to 4 times as long as in containers, and 10 times on a busy computer.
  */
 const emulated = {
   kind: 'emulated',
   words: ['-accel', 'tcg,tb-size=192'],
-  // With random addresses, QEMU translates a program again each time it is started, which more than doubles that time.
+  // With address space randomisation, QEMU translates a program again each time it starts, which more than doubles its
+  // startup time.
   kernelWords: 'norandmaps cryptomgr.notests init_on_alloc=0 i8042.noaux i8042.nokbd',
-  // With newer models, programs copy memory by `rep movsb`, which QEMU emulates byte by byte.
+  // On newer CPU models, programs copy memory with `rep movsb`, which QEMU emulates byte by byte.
   cpu: 'Westmere',
   memoryMiB: 240,
   timeoutFactor: 5,
 } as const;
 
 /**
- * Lets the time of an emulated machine pass with its work, a nanosecond for each instruction, so that the time limits
- * of its programs also hold on a busy computer. Its kernel must not measure its clocks then: those loops would take two
- * thirds of its start.
+ * Makes an emulated machine's clock advance by one nanosecond per executed instruction (`-icount`), so that timeouts
+ * inside the guest do not expire early on a busy host. The guest kernel must then skip its clock calibration, whose
+ * loops would take two thirds of the boot time.
  */
 export function withWaitingClock(accelerator: Accelerator): Accelerator {
   if (accelerator.kind !== 'emulated') return accelerator;
@@ -57,13 +58,13 @@ export function withWaitingClock(accelerator: Accelerator): Accelerator {
   };
 }
 
-/** Milliseconds that a kernel gets for its first line. With KVM it takes less than one second. */
-const probeTimeout = 5000;
+/** How long a test kernel has to print its first line. With KVM it takes less than one second. */
+const probeTimeoutMs = 5000;
 
 /**
- * Whether KVM works is tried: inside other virtual machines, the device can exist although guests crash. The answer is
- * kept until the computer starts again.
- * @param kit folder with the kernel to try
+ * Determines whether KVM can be used, by booting a test kernel: inside another virtual machine, the device can exist
+ * although guests crash. The result is cached until the computer reboots.
+ * @param kit the folder with the kernel to boot
  */
 export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise<Accelerator> {
   const problem = await access(device, constants.R_OK | constants.W_OK).then(
@@ -78,15 +79,15 @@ export async function findAccelerator(kit: string, device = '/dev/kvm'): Promise
   );
   if (!hasKit) return { ...kvm, timeoutFactor: emulated.timeoutFactor, isUntried: true };
   const file = join(kit, 'kvm');
-  const boot = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
-  const known = await readFile(file, 'utf8').catch(() => '');
-  const works = known.startsWith(boot) ? known.endsWith('works') : await bootsKernel(kit, kvm);
-  if (!known.startsWith(boot)) await writeFile(file, `${boot}${works ? 'works' : 'fails'}`);
+  const bootId = await readFile('/proc/sys/kernel/random/boot_id', 'utf8');
+  const cachedResult = await readFile(file, 'utf8').catch(() => '');
+  const works = cachedResult.startsWith(bootId) ? cachedResult.endsWith('works') : await bootsKernel(kit, kvm);
+  if (!cachedResult.startsWith(bootId)) await writeFile(file, `${bootId}${works ? 'works' : 'fails'}`);
   return works ? kvm : { ...emulated, why: 'a virtual machine with KVM does not start here' };
 }
 
-/** Starts a kernel without a disk, and waits for the first line of its first program. */
+/** Boots a kernel without a disk, and checks that its init program prints its first line. */
 async function bootsKernel(kit: string, accelerator: Accelerator): Promise<boolean> {
-  const run = { kit, accelerator, task: 'quorate.probe', words: [], timeout: probeTimeout };
+  const run = { kit, accelerator, task: 'quorate.probe', words: [], timeout: probeTimeoutMs };
   return (await runKernel(run)).includes('quorate: boots');
 }

@@ -6,38 +6,39 @@ import { cacheFolder, stateFolder } from '../../lib/user-folders.ts';
 import type { Host } from '../../lib/host.ts';
 import { packageRoot } from '../../lib/package-root.ts';
 
-/** Where virtual machines have their files. */
+/** The folders in which the engine for virtual machines stores its files. */
 export interface VmFolders {
-  /** Nodes, networks, volumes and snapshots. */
+  /** The folder for nodes, networks, volumes and snapshots. */
   readonly state: string;
-  /** What can be made again: kits and the disks of images. */
+  /** The folder for what can be rebuilt: boot kits and the disks of images. */
   readonly cache: string;
 }
 
+/** Returns this user's folders for virtual machines. */
 export const vmFolders = (host: Host): VmFolders => ({
   state: join(stateFolder(host), 'machines'),
   cache: join(cacheFolder(host), 'machines'),
 });
 
-/** The socket of the owner process, in the folder for the state. */
+/** The file name, in the state folder, of the API socket of the owner process, which runs all virtual machines. */
 export const socketName = 'docker.sock';
 
-/** The folder with the disk and the configuration of a container image. */
+/** Returns the folder with the disk and the configuration of a container image. */
 export const imageFolder = ({ cache }: VmFolders, tag: string) => join(cache, 'images', encodeURIComponent(tag));
 
-/** Tags of the images that have a disk. */
+/** Lists the tags of the images that have a disk. */
 export async function imagesWithDisks({ cache }: VmFolders): Promise<readonly string[]> {
   const names = await readdir(join(cache, 'images')).catch(() => []);
-  // Leaves out disks that are being made.
+  // Skip disks that are still being built.
   return names.filter((name) => !name.includes('.next-')).map(decodeURIComponent);
 }
 
-/** What the kit is made with. */
+/** The folder with the sources of the boot kit: the kernel, modules and agent with which every machine boots. */
 export const kitSources = join(packageRoot, 'resources', 'vm');
 
 let kitVersion: string | null = null;
 
-/** The folder of the kit. It has another name when one of its sources has changed. */
+/** Returns the folder of the boot kit. Its name contains a hash of the kit's sources. */
 export function kitFolder({ cache }: VmFolders): string {
   if (kitVersion === null) {
     const hash = createHash('sha256');

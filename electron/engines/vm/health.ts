@@ -11,16 +11,19 @@ import { findAccelerator, type Accelerator } from './accelerator.ts';
 import { kitFolder, vmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
 
-/** What has to be installed. `flock` belongs to util-linux, which every distribution has. */
-const programs = ['qemu-system-x86_64', 'qemu-img', 'flock'];
-/** The first version with `-netdev stream`, which connects machines to their switches. */
-const oldest = '7.2';
-const install = {
+/** The programs that have to be installed. `flock` belongs to util-linux, which every distribution has. */
+const requiredPrograms = ['qemu-system-x86_64', 'qemu-img', 'flock'];
+/** The first QEMU version with `-netdev stream`, which connects machines to their switches. */
+const minQemuVersion = '7.2';
+const installCommands = {
   apt: 'sudo apt-get install --no-install-recommends qemu-system-x86 qemu-utils',
   dnf: 'sudo dnf install qemu-system-x86-core qemu-img',
 };
 
-/** Whether virtual machines can run on this computer, and how fast. `accelerator` is null if they cannot. */
+/**
+ * Checks whether virtual machines can run on this computer, and whether with KVM or emulated. `accelerator` is null if
+ * they cannot run.
+ */
 export async function lookForQemu(
   host: Host,
 ): Promise<{ readonly health: EngineHealth; readonly accelerator: Accelerator | null }> {
@@ -29,8 +32,8 @@ export async function lookForQemu(
     const message = 'Virtual machines only run on Linux with an x86-64 processor.';
     return { health: { ...unknown, state: 'missing', message, fix: '' }, accelerator: null };
   }
-  const found = await Promise.all(programs.map((name) => hasProgram(host, name)));
-  const missing = programs.filter((_, index) => found[index] !== true);
+  const isInstalled = await Promise.all(requiredPrograms.map((name) => hasProgram(host, name)));
+  const missing = requiredPrograms.filter((_, index) => isInstalled[index] !== true);
   if (missing.length > 0) {
     const message = `Virtual machines need QEMU. Not found: ${missing.join(', ')}.`;
     return {
@@ -38,15 +41,15 @@ export async function lookForQemu(
         ...unknown,
         state: 'missing',
         message,
-        fix: (await hasProgram(host, 'dnf')) ? install.dnf : install.apt,
+        fix: (await hasProgram(host, 'dnf')) ? installCommands.dnf : installCommands.apt,
       },
       accelerator: null,
     };
   }
   const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['--version'], { env: { ...host.env } });
   const version = /version (\S+)/.exec(stdout)?.[1] ?? null;
-  if (version !== null && version.localeCompare(oldest, 'en', { numeric: true }) < 0) {
-    const message = `Virtual machines need QEMU ${oldest} or later, as in Debian 12 and Ubuntu 24.04. This is ${version}.`;
+  if (version !== null && version.localeCompare(minQemuVersion, 'en', { numeric: true }) < 0) {
+    const message = `Virtual machines need QEMU ${minQemuVersion} or later, as in Debian 12 and Ubuntu 24.04. This is ${version}.`;
     return { health: { ...unknown, state: 'missing', version, message, fix: '' }, accelerator: null };
   }
   const kit = kitFolder(vmFolders(host));
@@ -63,19 +66,19 @@ export async function lookForQemu(
     version,
     cores: cpus().length,
     memoryMiB: Math.round(totalmem() / (1024 * 1024)),
-    message: `QEMU ${version} is ready${speedOf(accelerator)}.`,
+    message: `QEMU ${version} is ready${describeSpeed(accelerator)}.`,
     fix: '',
-    ...notesOf(accelerator.kind === 'kvm' ? [] : [slowness(accelerator)]),
+    ...notesOf(accelerator.kind === 'kvm' ? [] : [describeEmulation(accelerator)]),
   };
   return { health, accelerator };
 }
 
-function speedOf({ kind, isUntried }: Accelerator): string {
+function describeSpeed({ kind, isUntried }: Accelerator): string {
   if (isUntried) return '. The first lab tries whether KVM works';
   return kind === 'kvm' ? ', with KVM' : ', but slow: it emulates the processor';
 }
 
-function slowness({ why, isDenied }: Accelerator): Lack {
+function describeEmulation({ why, isDenied }: Accelerator): Lack {
   return {
     abilities: [],
     message: 'Virtual machines are emulated: slow.',

@@ -10,12 +10,12 @@ import { ensureKit } from './kit.ts';
 import { readJson, writeJson } from './owner/json-file.ts';
 import { runKernel } from './run-kernel.ts';
 
-/** Milliseconds for the machine that unpacks the files of an image. It takes 5 to 12 s when emulated. */
-const unpackTimeout = 300_000;
+/** The timeout for the machine that unpacks the files of an image. It takes 5 to 12 s when emulated. */
+const unpackTimeoutMs = 300_000;
 
 /**
- * Makes a disk of a container image, once per image. A machine unpacks the files, since only a kernel can write a file
- * system with all owners, links and modes without root.
+ * Converts a container image into a disk for virtual machines, unless that disk exists. A temporary machine unpacks the
+ * files, since without root only a guest kernel can write a file system with all owners, links and modes.
  * @param containers the engine that has the image
  * @throws LabError 'image/unavailable'
  */
@@ -34,46 +34,51 @@ export async function ensureImageDisk(
       'image/unavailable',
       `The image ${tag} is for ${image.architecture}, but virtual machines run amd64.`,
     );
-  const known = await readJson<{ readonly imageId: string }>(`${folder}/config.json`);
-  // Also for a disk that exists: an update of Quorate can need another kit.
+  const existingConfig = await readJson<{ readonly imageId: string }>(`${folder}/config.json`);
+  // Ensure the boot kit even if the disk exists, because an update of Quorate can need a new kit.
   const kit = await ensureKit(folders, signal);
-  if (known?.imageId === image.id) return;
+  if (existingConfig?.imageId === image.id) return;
   await mkdir(dirname(folder), { recursive: true });
-  const next = await makeProcessFolder(dirname(folder), '.next-', (left) => rm(left, { recursive: true, force: true }));
+  const buildFolder = await makeProcessFolder(dirname(folder), '.next-', (leftover) =>
+    rm(leftover, { recursive: true, force: true }),
+  );
   try {
-    await image.writeTo(createWriteStream(`${next}/files.tar`), signal);
-    await copyFile(`${kit}/empty.qcow2`, `${next}/disk.qcow2`);
-    const printed = await runKernel({
+    await image.writeTo(createWriteStream(`${buildFolder}/files.tar`), signal);
+    await copyFile(`${kit}/empty.qcow2`, `${buildFolder}/disk.qcow2`);
+    const output = await runKernel({
       kit,
       accelerator: await findAccelerator(kit),
       task: 'quorate.unpack',
-      timeout: unpackTimeout,
+      timeout: unpackTimeoutMs,
       signal,
       words: [
-        ...drive(`${next}/disk.qcow2`, 'format=qcow2,cache=unsafe'),
-        ...drive(`${kit}/kit.img`, 'format=raw,readonly=on'),
-        ...drive(`${next}/files.tar`, 'format=raw,readonly=on'),
+        ...driveArgs(`${buildFolder}/disk.qcow2`, 'format=qcow2,cache=unsafe'),
+        ...driveArgs(`${kit}/kit.img`, 'format=raw,readonly=on'),
+        ...driveArgs(`${buildFolder}/files.tar`, 'format=raw,readonly=on'),
       ],
     });
-    if (!printed.includes('quorate: unpacked'))
+    if (!output.includes('quorate: unpacked'))
       throw new LabError('image/unavailable', `The image ${tag} could not be made into a disk.`, {
-        detail: printed.trim(),
+        detail: output.trim(),
       });
-    await rm(`${next}/files.tar`);
-    await writeJson(`${next}/config.json`, { ...image.config, imageId: image.id });
+    await rm(`${buildFolder}/files.tar`);
+    await writeJson(`${buildFolder}/config.json`, { ...image.config, imageId: image.id });
     await rm(folder, { recursive: true, force: true });
-    await rename(next, folder);
+    await rename(buildFolder, folder);
     await removeUnused(containers, folders);
   } finally {
-    await rm(next, { recursive: true, force: true });
+    await rm(buildFolder, { recursive: true, force: true });
   }
 }
 
-/** Removes the disks of images that do not exist any more. Nodes keep theirs. */
+/** Removes the disks of images that no longer exist. Nodes keep their own disks. */
 async function removeUnused(containers: EngineImages, folders: VmFolders): Promise<void> {
   for (const tag of await imagesWithDisks(folders))
     if (!(await containers.has(tag))) await rm(imageFolder(folders, tag), { recursive: true, force: true });
 }
 
-/** A disk as arguments of QEMU, which wants commas in paths twice. */
-const drive = (file: string, options: string) => ['-drive', `if=virtio,${options},file=${file.replaceAll(',', ',,')}`];
+/** Builds the QEMU arguments for a disk. QEMU requires commas in paths to be doubled. */
+const driveArgs = (file: string, options: string) => [
+  '-drive',
+  `if=virtio,${options},file=${file.replaceAll(',', ',,')}`,
+];

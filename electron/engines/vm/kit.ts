@@ -7,32 +7,36 @@ import { makeProcessFolder } from '../../lib/process-folder.ts';
 import { kitFolder, kitSources, type VmFolders } from './folders.ts';
 import { exists } from './owner/json-file.ts';
 
-/** Milliseconds to download 28 MB of packages and to make the kit, which takes 15 s without the download. */
-const timeout = 600_000;
+/** The timeout for downloading 28 MB of packages and building the kit, which takes 15 s without the download. */
+const timeoutMs = 600_000;
 
 /**
- * What every machine boots with: a kernel, its modules and the agent. It is made once from packages of this Debian or
- * Ubuntu.
+ * Builds the boot kit unless it exists. The kit is what every virtual machine boots with: a kernel, its modules and the
+ * agent, made from the packages of this Debian or Ubuntu system.
  * @returns its folder
- * @throws LabError 'engine/refused' with the output of the script
+ * @throws LabError 'engine/refused' with the output of the build script
  */
 export async function ensureKit(folders: VmFolders, signal: AbortSignal): Promise<string> {
   const kit = kitFolder(folders);
   if (await exists(kit)) return kit;
   await mkdir(folders.cache, { recursive: true });
-  // The sources can be in the archive of the packaged app, which only this process can read.
-  const sources = await makeProcessFolder(folders.cache, 'sources-', (left) =>
-    rm(left, { recursive: true, force: true }),
+  // Copy the sources out first: they can be inside the packaged app's archive, which only this process can read.
+  const sources = await makeProcessFolder(folders.cache, 'sources-', (leftover) =>
+    rm(leftover, { recursive: true, force: true }),
   );
   try {
     for (const name of await readdir(kitSources))
       await writeFile(join(sources, name), await readFile(join(kitSources, name)));
-    const child = spawn('sh', [join(sources, 'kit.sh'), kit], { stdio: ['ignore', 'pipe', 'pipe'], signal, timeout });
-    const ended = new Promise<number | null>((resolve, reject) => child.once('error', reject).once('close', resolve));
-    const [code, ...printed] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
+    const child = spawn('sh', [join(sources, 'kit.sh'), kit], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      signal,
+      timeout: timeoutMs,
+    });
+    const exited = new Promise<number | null>((resolve, reject) => child.once('error', reject).once('close', resolve));
+    const [code, ...output] = await Promise.all([exited, text(child.stdout), text(child.stderr)]);
     if (code === 0) return kit;
     throw new LabError('engine/refused', 'The kernel for virtual machines could not be prepared.', {
-      detail: printed.join('').trim(),
+      detail: output.join('').trim(),
       fix: 'It comes from the package lists of this system. To update them: `sudo apt-get update`',
     });
   } catch (error) {

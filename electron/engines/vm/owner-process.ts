@@ -10,26 +10,27 @@ import { DockerApi } from '../docker/api.ts';
 import { kitFolder, socketName, type VmFolders } from './folders.ts';
 import { isOutdated, readVersion, type OwnerVersion } from './owner-program.ts';
 
-/** Milliseconds until the owner must accept connections. Reconnecting to running machines comes first. */
-const startTimeout = 30_000;
-/** Seconds that a second starter waits: the first owner may be ending, or starting. */
-const lockSeconds = startTimeout / 1000;
+/** How long the owner process has to accept connections. It first reconnects to running machines. */
+const startTimeoutMs = 30_000;
+/** How long a second owner process waits for the lock, since the first may be starting or exiting. */
+const lockSeconds = startTimeoutMs / 1000;
 
 const program = join(packageRoot, 'dist', 'vm-owner.js');
 
 /**
- * Starts the owner process of all virtual machines if it does not run, or runs an older program. It outlives this
- * process. `flock` lets only one run, and the kernel frees that lock even if the owner is killed.
+ * Starts the owner process, the daemon that runs all virtual machines, unless a current version of it is running. It
+ * outlives this process. `flock` ensures that only one runs, and the kernel releases that lock even if the owner is
+ * killed.
  * @returns the path of its socket
  * @throws LabError 'engine/unreachable' with its output
  */
 export async function ensureOwner(folders: VmFolders): Promise<string> {
   const socketPath = join(folders.state, socketName);
   const version = await readVersion(program, kitFolder(folders));
-  if ((await accepts(socketPath)) && !(await endOlder(socketPath, version))) return socketPath;
+  if ((await accepts(socketPath)) && !(await stopIfOutdated(socketPath, version))) return socketPath;
   await mkdir(folders.state, { recursive: true, mode: 0o700 });
-  const at = (name: string) => join(folders.state, name);
-  const log = await open(at('owner.log'), 'w', 0o600);
+  const statePath = (name: string) => join(folders.state, name);
+  const log = await open(statePath('owner.log'), 'w', 0o600);
   const command = [
     ...lastingCommand(program, process.env),
     folders.state,
@@ -37,20 +38,20 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
     String(version.builtAt),
     version.build,
   ];
-  const child = spawn('flock', ['--no-fork', '--timeout', String(lockSeconds), at('lock'), ...command], {
+  const child = spawn('flock', ['--no-fork', '--timeout', String(lockSeconds), statePath('lock'), ...command], {
     detached: true,
     stdio: ['ignore', log.fd, log.fd],
-    // In the desktop app, this program is Electron's.
+    // In the desktop app the executable is Electron, which must be told to run as Node.js.
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
   });
   await log.close();
-  let hasEnded = false;
-  child.once('error', () => (hasEnded = true)).once('exit', () => (hasEnded = true));
+  let hasExited = false;
+  child.once('error', () => (hasExited = true)).once('exit', () => (hasExited = true));
   child.unref();
-  const until = Date.now() + startTimeout;
+  const deadlineAt = Date.now() + startTimeoutMs;
   while (!(await accepts(socketPath))) {
-    if (hasEnded || Date.now() > until) {
-      const detail = (await readFile(at('owner.log'), 'utf8')).trim();
+    if (hasExited || Date.now() > deadlineAt) {
+      const detail = (await readFile(statePath('owner.log'), 'utf8')).trim();
       throw new LabError('engine/unreachable', 'The process for virtual machines does not start.', { detail });
     }
     await setTimeout(20);
@@ -59,10 +60,11 @@ export async function ensureOwner(folders: VmFolders): Promise<string> {
 }
 
 /**
- * After an update, the owner of an earlier version still runs. The machines keep running while it is replaced.
- * @returns whether it has ended
+ * Stops the running owner process if it is from an older build, as after an update. The machines keep running while it
+ * is replaced.
+ * @returns whether it was stopped
  */
-async function endOlder(socketPath: string, own: OwnerVersion): Promise<boolean> {
+async function stopIfOutdated(socketPath: string, ownVersion: OwnerVersion): Promise<boolean> {
   const api = new DockerApi({ socketPath });
   try {
     const info = await api.json<{ readonly BuiltAt: number; readonly Build?: string }>({
@@ -70,7 +72,7 @@ async function endOlder(socketPath: string, own: OwnerVersion): Promise<boolean>
       path: '/info',
       what: 'read its version',
     });
-    if (!isOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, own)) return false;
+    if (!isOutdated({ build: info.Build ?? '', builtAt: info.BuiltAt }, ownVersion)) return false;
     await api.json({ method: 'POST', path: '/quit', what: 'end the old process for virtual machines' });
     return true;
   } finally {

@@ -2,24 +2,30 @@ import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 
-/** Which program an owner process runs. */
+/** Identifies the build of an owner process, the daemon that runs all virtual machines. */
 export interface OwnerVersion {
-  /** The same for all copies of one build. Empty for an owner of Quorate 0.1.0. */
+  /** A hash that is equal for all copies of one build. Empty for an owner of Quorate 0.1.0. */
   readonly build: string;
   /**
-   * When its file was installed, in milliseconds. In the archive of the desktop app, this is when the process that asks
-   * has started.
+   * When the program file was installed. For a file in the desktop app's archive, this is when the calling process
+   * started.
    */
   readonly builtAt: number;
 }
 
-/** @param kit folder of the kit, which an owner keeps for all new nodes */
+/**
+ * Computes the version of an owner program.
+ * @param kit the folder of the boot kit. It is part of the version, because an owner uses one kit for all new nodes
+ */
 export async function readVersion(program: string, kit: string): Promise<OwnerVersion> {
-  // Not `mtimeMs`: npm gives the files of all packages the same one.
+  // `mtimeMs` would not work, because npm gives the files of all packages the same modification time.
   const [{ ctimeMs: builtAt }, content] = await Promise.all([stat(program), readFile(program)]);
   return { build: createHash('sha256').update(basename(kit)).update(content).digest('hex'), builtAt };
 }
 
-/** The time only orders different builds, so that two versions of Quorate do not replace each other's owner in turn. */
-export const isOutdated = (running: OwnerVersion, own: OwnerVersion): boolean =>
-  running.build !== own.build && running.builtAt < own.builtAt;
+/**
+ * Checks whether the running owner should be replaced. Only a different and older build is, so that two versions of
+ * Quorate do not keep replacing each other's owner.
+ */
+export const isOutdated = (running: OwnerVersion, installed: OwnerVersion): boolean =>
+  running.build !== installed.build && running.builtAt < installed.builtAt;

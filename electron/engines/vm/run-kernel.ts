@@ -2,21 +2,22 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
-/** What selects KVM or emulation. */
+/** The QEMU and kernel options that select KVM or emulation. */
 export interface AcceleratorWords {
-  /** Arguments of QEMU that choose it. */
+  /** The QEMU arguments that select the accelerator. */
   readonly words: readonly string[];
-  /** Words for the kernel's command line. */
+  /** Parameters for the kernel's command line. */
   readonly kernelWords: string;
   /** Argument of QEMU's `-cpu`. */
   readonly cpu: string;
 }
 
+/** The options of `runKernel`. */
 export interface KernelRun {
   /** Folder with the kernel. */
   readonly kit: string;
   readonly accelerator: AcceleratorWords;
-  /** A word for the kernel's command line that tells `resources/vm/boot` what to do. */
+  /** A kernel parameter that tells `resources/vm/boot` which task to perform. */
   readonly task: string;
   /** Further arguments for QEMU. */
   readonly words: readonly string[];
@@ -26,8 +27,8 @@ export interface KernelRun {
 }
 
 /**
- * Starts a machine that does one task without a node.
- * @returns what it printed on its serial port, and what QEMU printed
+ * Boots a temporary virtual machine that performs one task and exits, such as testing KVM or unpacking an image.
+ * @returns its serial console output, followed by QEMU's stderr
  */
 export async function runKernel(run: KernelRun): Promise<string> {
   const { kit, accelerator, task, words, timeout, signal } = run;
@@ -45,7 +46,7 @@ export async function runKernel(run: KernelRun): Promise<string> {
     ],
     { stdio: ['ignore', 'pipe', 'pipe'], timeout, killSignal: 'SIGKILL', ...(signal === undefined ? {} : { signal }) },
   );
-  const ended = new Promise<void>((resolve, reject) => child.once('error', reject).once('close', () => resolve()));
-  const [printed, errors] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
-  return printed + errors;
+  const exited = new Promise<void>((resolve, reject) => child.once('error', reject).once('close', () => resolve()));
+  const [consoleOutput, errors] = await Promise.all([text(child.stdout), text(child.stderr), exited]);
+  return consoleOutput + errors;
 }

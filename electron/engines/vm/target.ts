@@ -4,8 +4,8 @@ import { lookForQemu } from './health.ts';
 import { openVmEngine } from './vm.ts';
 
 /**
- * The target for labs whose nodes are virtual machines on this computer. It is always offered, since its health says
- * what is missing.
+ * Creates the engine target for labs whose nodes are QEMU virtual machines on this computer. It is always offered,
+ * since its health says what is missing.
  */
 export function vmTarget(host: Host): EngineTarget {
   const target = { name: 'vm', title: 'Virtual machines' };

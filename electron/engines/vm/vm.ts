@@ -25,17 +25,17 @@ import { lookForQemu } from './health.ts';
 export interface VmEngineOptions {
   readonly host: Host;
   readonly accelerator: Accelerator;
-  /** The images of the container engine. Calls can fail while it does not respond. */
+  /** The images of the local container engine. Its calls can fail while that engine is unresponsive. */
   readonly containers: EngineImages;
 }
 
 /**
- * The engine whose nodes are virtual machines. A process of its own holds them (`owner/main.ts`) and serves the Docker
- * API, so everything about nodes, networks and volumes is the same as with Docker. Images stay in the container engine.
- * The disks of nodes are made from them.
+ * Creates the `Engine` whose nodes are QEMU virtual machines. A separate daemon, the owner process (`owner/main.ts`),
+ * runs them and serves the Docker API, so the Docker client is reused for nodes, networks and volumes. Images stay in
+ * the container engine, and the disks of nodes are built from them.
  */
-export async function openVmEngine({ host, containers, ...found }: VmEngineOptions): Promise<Engine> {
-  let { accelerator } = found;
+export async function openVmEngine({ host, containers, ...options }: VmEngineOptions): Promise<Engine> {
+  let { accelerator } = options;
   const folders = vmFolders(host);
   const socketPath = await ensureOwner(folders);
   const service = {
@@ -46,19 +46,19 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
   };
   const machines = createDockerEngine({ address: { socketPath }, kind: 'docker', service });
   const api = new DockerApi({ socketPath }, service);
-  const cli = await writeCommand(folders);
+  const cli = await writeCliWrapper(folders);
   const lines = dockerLines(cli);
   const disks = new SharedWork<void>();
   /**
-   * Makes the kit if necessary, since KVM is tried with its kernel. The result decides the time limits, and what users
-   * are told.
+   * Tests KVM if that has not been done, first building the boot kit whose kernel the test needs. The result determines
+   * the timeouts and the note shown to users.
    */
-  const tryKvm = async (signal: AbortSignal) => {
+  const testKvmOnce = async (signal: AbortSignal) => {
     if (accelerator.isUntried) accelerator = await findAccelerator(await ensureKit(folders, signal));
   };
   return {
     ...machines,
-    // Archives take the same way as the input of a command.
+    // There is no faster method: archives travel through the same channel as a command's stdin.
     copyLargeInto: () => Promise.resolve(false),
     get traits() {
       const { kind, timeoutFactor } = accelerator;
@@ -82,7 +82,7 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
       pull: (tag, onLine, signal) => containers.pull(tag, onLine, signal),
       import: (source, signal) => containers.import(source, signal),
       build: (source, onLine, signal) => containers.build(source, onLine, signal),
-      list: async () => withUsers(await containers.list(), await listImages(api)),
+      list: async () => addMachineUsers(await containers.list(), await listImages(api)),
       remove: async (tag) => {
         const users = (await listImages(api)).find((image) => image.tag === tag)?.usedBy ?? [];
         if (users.length > 0)
@@ -97,9 +97,10 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
         const path = `/networks/${encodeURIComponent(name)}/frames`;
         return api.stream({ method: 'GET', path, query: { node }, what: `capture in the network ${name}` });
       },
-      // The first part of every lab, so that its nodes start with the right traits.
+      // A network is the first object of every lab, so testing KVM here gives its nodes the right traits from the
+      // start.
       create: async (spec, signal) => {
-        await tryKvm(signal);
+        await testKvmOnce(signal);
         return machines.networks.create(spec, signal);
       },
     },
@@ -107,24 +108,28 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
     sidecars: noSidecars('Virtual machines'),
     nodes: {
       ...machines.nodes,
-      create: async ({ snapshot, ...wanted }, signal) => {
-        const spec = { ...wanted, hosts: hostsWithoutDns(wanted) };
-        // The owner fills the volumes of a restored node together with its disk.
+      create: async ({ snapshot, ...requestedSpec }, signal) => {
+        const spec = { ...requestedSpec, hosts: hostsWithoutDns(requestedSpec) };
+        // The owner process restores a node's volumes together with its disk.
         if (snapshot !== undefined) {
           const image = savedImage({ lab: spec.lab, name: snapshot }, spec.node);
           return machines.nodes.create({ ...spec, image }, signal);
         }
-        const make = (_onLine: unknown, abort: AbortSignal) => ensureImageDisk(containers, folders, spec.image, abort);
-        await disks.join(spec.image, make, () => undefined, signal);
-        await tryKvm(signal);
+        const buildDisk = (_onLine: unknown, abort: AbortSignal) =>
+          ensureImageDisk(containers, folders, spec.image, abort);
+        await disks.join(spec.image, buildDisk, () => undefined, signal);
+        await testKvmOnce(signal);
         return machines.nodes.create(spec, signal);
       },
     },
     snapshots: { ...machines.snapshots, save: (id, snapshot, signal) => saveDisk(api, id, snapshot, signal) },
 
     list: async (lab) => {
-      const found = await machines.list(lab);
-      return { ...found, nodes: found.nodes.map((node) => ({ ...node, timeoutFactor: service.timeoutFactor })) };
+      const resources = await machines.list(lab);
+      return {
+        ...resources,
+        nodes: resources.nodes.map((node) => ({ ...node, timeoutFactor: service.timeoutFactor })),
+      };
     },
     look: async (id) => {
       const node = await machines.look(id);
@@ -138,11 +143,11 @@ export async function openVmEngine({ host, containers, ...found }: VmEngineOptio
 }
 
 /**
- * The command for people: that of Docker, connected to the virtual machines. A file of its own, so that lines which
- * begin with it can be typed anywhere.
+ * Writes a wrapper script that runs the Docker CLI against the owner process, so that the commands shown to users work
+ * in any shell.
  * @returns its absolute path
  */
-async function writeCommand({ state }: VmFolders): Promise<string> {
+async function writeCliWrapper({ state }: VmFolders): Promise<string> {
   const path = join(state, 'docker');
   const script = `#!/bin/sh\nexec docker --host "unix://$(dirname "$0")/${socketName}" "$@"\n`;
   const file = new StateFile(path, { mode: 0o700 });
@@ -150,8 +155,8 @@ async function writeCommand({ state }: VmFolders): Promise<string> {
   return path;
 }
 
-/** The images of the container engine, with the virtual machines that use them. */
-function withUsers(images: readonly FoundImage[], disks: readonly FoundImage[]): readonly FoundImage[] {
+/** Adds the virtual machines that use each image to the container engine's list of images. */
+function addMachineUsers(images: readonly FoundImage[], disks: readonly FoundImage[]): readonly FoundImage[] {
   return images.map(({ tag, usedBy }) => {
     const machines = disks.find((disk) => disk.tag === tag)?.usedBy ?? [];
     return { tag, usedBy: [...new Set([...usedBy, ...machines])].toSorted() };

@@ -7,16 +7,17 @@ import { Client, type ClientChannel } from 'ssh2';
 import { shellLine } from '../../../../shared/text/shell-line.ts';
 import { Refusal } from './refusal.ts';
 
-/** Milliseconds for one attempt. The agent answers when the node has started. */
-const attemptTimeout = 30_000;
+/** The timeout of one connection attempt. The agent responds once the node has booted. */
+const attemptTimeoutMs = 30_000;
 /**
- * The same right after a resume, when the saved session can leave an attempt unanswered. Later attempts get longer, for
- * slow machines.
+ * The timeout of the first attempts after resuming from saved memory, when the saved SSH session can leave an attempt
+ * unanswered. Later attempts get longer, for slow machines.
  */
-const resumedTimeout = 5000;
-/** Longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), without what is added here. */
-const longestLine = 8_900;
+const resumedTimeoutMs = 5000;
+/** The longest command line that the agent accepts (Dropbear, `MAX_CMD_LEN`), less what is added here. */
+const maxCommandLineChars = 8_900;
 
+/** A command to run in a virtual machine. */
 export interface AgentCommand {
   readonly words: readonly string[];
   /** `NAME=VALUE` */
@@ -25,41 +26,41 @@ export interface AgentCommand {
 }
 
 /**
- * Runs commands in a machine: SSH over a serial port, which also works while the machine has no network. Connects again
- * when the connection breaks.
+ * The client of the agent in a virtual machine, an SSH server (Dropbear) on a serial port. It therefore runs commands
+ * even while the machine has no network. Reconnects when the connection breaks.
  */
 export class Agent {
   #client: Promise<Client> | null = null;
   #isClosed = false;
   #resuming: Promise<unknown> | null = null;
 
-  /** @param socketPath the serial port @param key private key in OpenSSH format */
+  /** @param socketPath the host side of the serial port @param key private key in OpenSSH format */
   constructor(
     private readonly socketPath: string,
     private readonly key: string,
   ) {}
 
   /**
-   * Connects only after the machine has continued from its saved memory. That memory holds a session, which ends when
-   * the machine finds nobody at its serial port.
+   * Delays connecting until the machine has resumed from its saved memory. That memory holds an old SSH session, which
+   * only ends when the machine finds nothing connected to its serial port.
    */
   async whileResuming(resuming: Promise<void>): Promise<void> {
     this.#resuming = Promise.allSettled([resuming]);
     await resuming;
   }
 
-  /** Resolves when the agent responds. Tries until the machine ends. */
+  /** Resolves when the agent responds. Retries until the machine exits. */
   async ready(): Promise<void> {
     await this.#connected();
   }
 
   async start(command: AgentCommand): Promise<ClientChannel> {
     const { tty } = command;
-    const lines = scriptOf(command);
-    // A command is only found and ended if the agent is its parent (`node-sessions.ts`), so no shell may stay between
-    // them.
+    const lines = buildScript(command);
+    // `node-sessions.ts` can only find and kill a command whose parent is the agent, so the intermediate shell must
+    // `exec`.
     const line = shellLine(['exec', '/lib/modules/quorate/exec', ...(tty ? [lines] : [])]);
-    if (line.length > longestLine)
+    if (line.length > maxCommandLineChars)
       throw new Refusal(400, 'The command is too long for a terminal of a virtual machine.');
     const channel = await this.#open(line, tty);
     if (!tty) channel.write(`${Buffer.byteLength(lines)}\n${lines}`);
@@ -67,17 +68,17 @@ export class Agent {
   }
 
   /**
-   * Runs a command without a terminal to its end.
-   * @param output gets stdout, which is then not collected. It is not ended
+   * Runs a command without a terminal to completion.
+   * @param output receives stdout, which is then not collected. It is not closed
    */
   async run(
-    words: readonly string[],
+    argv: readonly string[],
     input?: Uint8Array,
     output?: Writable,
   ): Promise<{ readonly code: number; readonly stdout: Buffer; readonly stderr: string }> {
-    const channel = await this.start({ words, environment: [], tty: false });
+    const channel = await this.start({ words: argv, environment: [], tty: false });
     let code = 137;
-    channel.on('exit', (ended: number | null) => (code = ended ?? 137));
+    channel.on('exit', (exitCode: number | null) => (code = exitCode ?? 137));
     const pieces: Buffer[] = [];
     if (output === undefined) channel.on('data', (piece: Buffer) => pieces.push(piece));
     else {
@@ -93,22 +94,22 @@ export class Agent {
     return { code, stdout: Buffer.concat(pieces), stderr: await errors };
   }
 
-  /** Corrects the clock, which stood still with the machine. See `resources/vm/wake`. */
+  /** Corrects the guest's clock, which did not advance while the machine was paused. See `resources/vm/wake`. */
   async wake(): Promise<void> {
-    const words = [String(Math.round(Date.now() / 1000)), randomBytes(32).toString('hex')];
-    const { code, stderr } = await this.run(['/lib/modules/quorate/wake', ...words]);
+    const argv = [String(Math.round(Date.now() / 1000)), randomBytes(32).toString('hex')];
+    const { code, stderr } = await this.run(['/lib/modules/quorate/wake', ...argv]);
     if (code !== 0) throw new Error(`The clock could not be set (exit code ${code}). ${stderr}`.trim());
   }
 
-  /** Breaks the connection: the machine ends, or continues from its saved memory. */
+  /** Closes the connection for good, when the machine exits or is to continue from its saved memory. */
   close(): void {
     this.#isClosed = true;
     void this.#client?.then((client) => client.destroy()).catch(() => undefined);
   }
 
   /**
-   * Dropbear 2022.83 sometimes closes a new channel before its command is started, when another command ends at that
-   * moment.
+   * Opens an exec channel, with retries: Dropbear 2022.83 sometimes closes a new channel before starting its command,
+   * if another command exits at that moment.
    */
   async #open(line: string, tty: boolean, retries = 5): Promise<ClientChannel> {
     const connection = this.#connected();
@@ -120,7 +121,7 @@ export class Agent {
         );
       });
     } catch (error) {
-      // If the connection broke, the command may have started.
+      // Do not retry if the connection broke, because the command may have started.
       if (retries === 0 || this.#client !== connection) throw error;
       return this.#open(line, tty, retries - 1);
     }
@@ -135,18 +136,18 @@ export class Agent {
   }
 
   async #connect(): Promise<Client> {
-    let last = 'no response';
+    let lastError = 'no response';
     const resuming = this.#resuming;
     this.#resuming = null;
     await resuming;
-    const begun = Date.now();
-    const shortest = resuming === null ? attemptTimeout : resumedTimeout;
+    const startedAt = Date.now();
+    const minTimeoutMs = resuming === null ? attemptTimeoutMs : resumedTimeoutMs;
     for (;;) {
-      if (this.#isClosed) throw new Refusal(409, `The node is not running (${last}).`);
+      if (this.#isClosed) throw new Refusal(409, `The node is not running (${lastError}).`);
       try {
-        return await this.#attempt(Math.min(Math.max(shortest, Date.now() - begun), attemptTimeout));
+        return await this.#attempt(Math.min(Math.max(minTimeoutMs, Date.now() - startedAt), attemptTimeoutMs));
       } catch (error) {
-        last = (error as Error).message;
+        lastError = (error as Error).message;
         await setTimeout(50);
       }
     }
@@ -172,11 +173,11 @@ export class Agent {
   }
 }
 
-/** The lines that `resources/vm/exec` evaluates. */
-function scriptOf({ words, environment }: AgentCommand): string {
+/** Builds the shell script that `resources/vm/exec` evaluates: the environment, then the arguments. */
+function buildScript({ words: argv, environment }: AgentCommand): string {
   const variables = environment.map((one) => {
     const at = one.indexOf('=');
     return `export ${one.slice(0, at)}=${shellLine([one.slice(at + 1)])}\n`;
   });
-  return `${variables.join('')}set -- ${shellLine(words)}\n`;
+  return `${variables.join('')}set -- ${shellLine(argv)}\n`;
 }

@@ -1,31 +1,40 @@
 import type { LinkState } from '../../../../shared/model/link.ts';
 
-/** Milliseconds of frames that wait for a slow link, but at least this many frames. More are lost. */
+/**
+ * The queue limit of a rate-limited link: `ms` worth of traffic, but at least `frames` frames. Further frames are
+ * dropped.
+ */
 const backlog = { ms: 200, frames: 4 };
 
 const etherTypes = { ip: 0x0800, arp: 0x0806 };
 const protocols = { tcp: 6, udp: 17 };
-/** Bytes before the IP header. */
-const ethernetLength = 14;
+/** The size of the Ethernet header. */
+const ethernetHeaderBytes = 14;
 
-interface Waiting {
-  /** Milliseconds of `performance.now`. */
+interface QueuedFrame {
+  /** When the frame is due, on the `performance.now` clock. */
   readonly due: number;
   readonly send: () => void;
 }
 
-/** Applies faults to the frames of a switch, as `resources/images/net` does for containers. */
+/**
+ * Applies link faults (loss, delay, rate limits) to the frames in a software switch between virtual machines, as
+ * `resources/images/net` does for containers.
+ */
 export class BadLinks {
-  /** When each slow link has sent all that waits for it. */
+  /** When each rate-limited link will have sent its backlog. */
   readonly #freeAt = new Map<LinkState, number>();
-  /** Frames with the same faults keep their order, and others do not wait behind them. */
-  readonly #queues = new Map<string, Waiting[]>();
+  /**
+   * One queue per combination of faults, so that frames with the same faults stay in order and others do not wait
+   * behind them.
+   */
+  readonly #queues = new Map<string, QueuedFrame[]>();
 
   constructor(private readonly links: readonly LinkState[]) {}
 
   /**
-   * Calls `send` now, later or never. ARP always passes: without it, a cut in one direction would soon stop the other
-   * one too.
+   * Calls `send` immediately, after a delay, or never, depending on the faults. ARP always passes, because otherwise a
+   * cut in one direction would soon block the other too.
    */
   pass(from: string, to: string, frame: Buffer, send: () => void): void {
     const faults = this.links.filter(
@@ -33,9 +42,9 @@ export class BadLinks {
         link.from === from &&
         link.to === to &&
         (link.until === undefined || link.until > Date.now()) &&
-        (link.port === undefined || portsOf(frame).includes(link.port)),
+        (link.port === undefined || getPorts(frame).includes(link.port)),
     );
-    if (faults.length === 0 || typeOf(frame) === etherTypes.arp) return send();
+    if (faults.length === 0 || getEtherType(frame) === etherTypes.arp) return send();
     const now = performance.now();
     const due = this.#dueAt(now, faults, frame.length);
     if (due === null) return;
@@ -45,16 +54,16 @@ export class BadLinks {
     if (queue.push({ due, send }) === 1) drain(queue);
   }
 
-  /** Null if the frame is lost. */
+  /** Returns when a frame is due for delivery, or null if it is dropped. */
   #dueAt(now: number, faults: readonly LinkState[], bytes: number): number | null {
     let due = now;
     for (const fault of faults) {
       if (Math.random() * 100 < fault.loss) return null;
       if (fault.rateKbit !== undefined) {
-        const takes = (bytes * 8) / fault.rateKbit;
-        const waits = Math.max(0, (this.#freeAt.get(fault) ?? 0) - due);
-        if (waits > Math.max(backlog.ms, backlog.frames * takes)) return null;
-        due += waits + takes;
+        const transmitMs = (bytes * 8) / fault.rateKbit;
+        const queuedMs = Math.max(0, (this.#freeAt.get(fault) ?? 0) - due);
+        if (queuedMs > Math.max(backlog.ms, backlog.frames * transmitMs)) return null;
+        due += queuedMs + transmitMs;
         this.#freeAt.set(fault, due);
       }
       due += fault.delayMs + (fault.jitterMs ?? 0) * (2 * Math.random() - 1);
@@ -63,23 +72,27 @@ export class BadLinks {
   }
 }
 
-function drain(queue: Waiting[]): void {
+function drain(queue: QueuedFrame[]): void {
   for (let [first] = queue; first !== undefined; [first] = queue) {
-    const wait = first.due - performance.now();
-    if (wait > 0) return void setTimeout(() => drain(queue), Math.ceil(wait));
+    const waitMs = first.due - performance.now();
+    if (waitMs > 0) return void setTimeout(() => drain(queue), Math.ceil(waitMs));
     queue.shift();
     first.send();
   }
 }
 
-const typeOf = (frame: Buffer) => (frame.length < ethernetLength ? 0 : frame.readUInt16BE(ethernetLength - 2));
+const getEtherType = (frame: Buffer) =>
+  frame.length < ethernetHeaderBytes ? 0 : frame.readUInt16BE(ethernetHeaderBytes - 2);
 
-/** The source and destination port, if the frame has the beginning of a packet of TCP or UDP over IPv4 (RFC 791). */
-function portsOf(frame: Buffer): readonly number[] {
-  const ip = frame.subarray(ethernetLength);
-  if (typeOf(frame) !== etherTypes.ip || ip.length < 20) return [];
-  const at = (ip.readUInt8(0) & 15) * 4;
+/**
+ * Returns the source and destination port if the frame starts a TCP or UDP packet over IPv4 (RFC 791), or else nothing.
+ */
+function getPorts(frame: Buffer): readonly number[] {
+  const ip = frame.subarray(ethernetHeaderBytes);
+  if (getEtherType(frame) !== etherTypes.ip || ip.length < 20) return [];
+  const headerBytes = (ip.readUInt8(0) & 15) * 4;
   const isFirstFragment = (ip.readUInt16BE(6) & 0x1fff) === 0;
-  const hasPorts = Object.values(protocols).includes(ip.readUInt8(9)) && isFirstFragment && ip.length >= at + 4;
-  return hasPorts ? [ip.readUInt16BE(at), ip.readUInt16BE(at + 2)] : [];
+  const hasPorts =
+    Object.values(protocols).includes(ip.readUInt8(9)) && isFirstFragment && ip.length >= headerBytes + 4;
+  return hasPorts ? [ip.readUInt16BE(headerBytes), ip.readUInt16BE(headerBytes + 2)] : [];
 }

@@ -4,10 +4,10 @@ import type { ClientChannel } from 'ssh2';
 import type { Node } from './node.ts';
 import { Refusal } from './refusal.ts';
 
-/** Ended commands whose exit codes are still known. */
-const keptCommands = 1000;
-/** Exit code of a command whose machine has ended. */
-const lostCode = 137;
+/** How many commands are remembered, so that the exit codes of finished ones can still be queried. */
+const maxRememberedCommands = 1000;
+/** The exit code reported for a command whose machine has exited. */
+const machineExitedCode = 137;
 
 /** Body of `POST /containers/{id}/exec`. */
 export interface CommandBody {
@@ -21,46 +21,48 @@ interface Command {
   readonly node: Node;
   readonly body: CommandBody;
   channel: ClientChannel | null;
-  /** Null until it has ended. */
+  /** The exit code; null until the command has exited. */
   code: number | null;
 }
 
-/** Commands in nodes, as the Docker API has them: created, then started with their streams. */
+/**
+ * Implements the Docker exec API for virtual machines: a command is first created, and then started with its streams.
+ */
 export class Commands {
-  readonly #all = new Map<string, Command>();
+  readonly #commands = new Map<string, Command>();
 
   create(node: Node, body: CommandBody): { readonly Id: string } {
-    refuseUnlessRunning(node);
+    requireRunningMachine(node);
     const id = randomUUID().replaceAll('-', '');
-    this.#all.set(id, { node, body, channel: null, code: null });
-    for (const [old, { code }] of this.#all) {
-      if (this.#all.size <= keptCommands) break;
-      if (code !== null) this.#all.delete(old);
+    this.#commands.set(id, { node, body, channel: null, code: null });
+    for (const [old, { code }] of this.#commands) {
+      if (this.#commands.size <= maxRememberedCommands) break;
+      if (code !== null) this.#commands.delete(old);
     }
     return { Id: id };
   }
 
   get(id: string): object {
-    const { channel, code } = this.#need(id);
+    const { channel, code } = this.#require(id);
     return { ID: id, Running: channel !== null && code === null, ExitCode: code };
   }
 
   resize(id: string, rows: number, columns: number): void {
-    this.#need(id).channel?.setWindow(rows, columns, 0, 0);
+    this.#require(id).channel?.setWindow(rows, columns, 0, 0);
   }
 
   /** Starts a command. Its streams use the client's connection as soon as `accept` has sent the response. */
   async start(id: string, socket: Socket, accept: () => void): Promise<void> {
-    const command = this.#need(id);
+    const command = this.#require(id);
     const { node, body } = command;
-    const { agent } = refuseUnlessRunning(node);
+    const { agent } = requireRunningMachine(node);
     const tty = body.Tty === true;
     const channel = await agent.start({ words: body.Cmd, environment: body.Env ?? [], tty });
     command.channel = channel;
     accept();
-    channel.on('exit', (code: number | null) => (command.code = code ?? lostCode));
+    channel.on('exit', (code: number | null) => (command.code = code ?? machineExitedCode));
     channel.on('close', () => {
-      command.code ??= lostCode;
+      command.code ??= machineExitedCode;
       socket.end();
     });
     forward(channel, socket, tty ? null : 1);
@@ -71,27 +73,27 @@ export class Commands {
       socket.resume();
     }
     socket.on('error', () => socket.destroy());
-    // Without its terminal or its input, the command gets SIGHUP or the end of the file.
+    // Closing the channel gives the command SIGHUP if it has a terminal, or else end of file on stdin.
     socket.on('close', () => channel.close());
   }
 
-  #need(id: string): Command {
-    const command = this.#all.get(id);
+  #require(id: string): Command {
+    const command = this.#commands.get(id);
     if (command === undefined) throw new Refusal(404, `No such exec instance: ${id}`);
     return command;
   }
 }
 
-/** @throws Refusal 409 with the words that `docker/errors.ts` knows */
-function refuseUnlessRunning(node: Node): NonNullable<Node['machine']> {
+/** Returns the machine of a running node. @throws ApiError 409 with a message that `docker/errors.ts` recognises */
+function requireRunningMachine(node: Node): NonNullable<Node['machine']> {
   if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
   if (node.machine === null) throw new Refusal(409, `Container ${node.id} is not running`);
   return node.machine;
 }
 
 /**
- * Sends output to the client, and stops reading while the client does not.
- * @param stream its number in the frames (`commands/demux.ts`); null without frames
+ * Sends output to the client, with backpressure.
+ * @param stream the stream number for multiplexing (`commands/demux.ts`); null for a terminal, which is not multiplexed
  */
 function forward(output: NodeJS.ReadableStream, socket: Socket, stream: 1 | 2 | null): void {
   output.on('data', (bytes: Buffer) => {

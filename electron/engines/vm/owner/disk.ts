@@ -4,39 +4,43 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 
 /**
- * A disk is a folder with the layers `0.qcow2`, `1.qcow2` and so on. Only the last one is written; each layer has what
- * differs from the one before it. Layers are shared between nodes and snapshots as hard links, so the file system knows
- * when nobody needs one any more, and a layer finds the one before it in every folder.
+ * The disks of virtual machines. A disk is a folder with the copy-on-write layers `0.qcow2`, `1.qcow2` and so on. Only
+ * the last layer is written, and each holds its differences from the previous one. Nodes and snapshots share layers as
+ * hard links, so the file system frees a layer when nobody needs it, and each layer finds its backing file in whichever
+ * folder it is opened.
  */
 
-/** Bytes that the guest sees. The file only has what was written. */
-const size = 16 * 1024 ** 3;
+/** The disk size that the guest sees. The file holds only what was written. */
+const virtualSizeBytes = 16 * 1024 ** 3;
 
-const layer = (number: number) => `${number}.qcow2`;
+const layerName = (number: number) => `${number}.qcow2`;
 
-/** Names of the layers, from the first to the one that is written. */
-async function layersOf(disk: string): Promise<readonly string[]> {
+/** Lists the file names of a disk's layers, from the base to the writable one. */
+async function listLayers(disk: string): Promise<readonly string[]> {
   const count = (await readdir(disk)).filter((name) => /^\d+\.qcow2$/.test(name)).length;
-  return Array.from({ length: count }, (_, number) => layer(number));
+  return Array.from({ length: count }, (_, number) => layerName(number));
 }
 
-/** Path of the layer that is written. */
+/** Returns the path of a disk's writable layer. */
 export async function topLayer(disk: string): Promise<string> {
-  return join(disk, (await layersOf(disk)).at(-1) ?? layer(0));
+  return join(disk, (await listLayers(disk)).at(-1) ?? layerName(0));
 }
 
-/** Creates a disk that begins as an image file, which is never written. */
+/** Creates a disk whose base layer is an image file, which is never written. */
 export function diskFrom(file: string, disk: string): Promise<void> {
-  return complete(disk, (folder) => share(file, join(folder, layer(0))));
+  return createAtomically(disk, (folder) => share(file, join(folder, layerName(0))));
 }
 
-/** Creates a disk that begins as the layers of another one, which is never written again: a saved disk. */
+/** Creates a disk on top of the layers of a saved disk, which are never written again. */
 export function diskFromSaved(saved: string, disk: string): Promise<void> {
-  return complete(disk, (folder) => shareFiles(saved, folder));
+  return createAtomically(disk, (folder) => shareFiles(saved, folder));
 }
 
-/** The folder only appears when the disk is complete, even if this process is killed meanwhile. */
-async function complete(disk: string, fill: (folder: string) => Promise<void>): Promise<void> {
+/**
+ * Builds a disk in a temporary folder and renames it, so that it appears only when complete, even if this process is
+ * killed.
+ */
+async function createAtomically(disk: string, fill: (folder: string) => Promise<void>): Promise<void> {
   const next = `${disk}.next`;
   await rm(next, { recursive: true, force: true });
   await mkdir(next, { recursive: true });
@@ -45,28 +49,40 @@ async function complete(disk: string, fill: (folder: string) => Promise<void>): 
   await rename(next, disk);
 }
 
-/** Shares all files with another folder. */
+/** Hard-links all files of a folder into another one. */
 export async function shareFiles(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true });
   for (const name of await readdir(from)) await share(join(from, name), join(to, name));
 }
 
-/** Adds an empty layer. The one before it must not be written any more. @returns its path */
+/** Adds an empty writable layer. The previous layer must not be written any more. @returns its path */
 export async function addLayer(disk: string): Promise<string> {
-  const next = (await layersOf(disk)).length;
-  const path = join(disk, layer(next));
-  // `-u`: without opening the layer before, which a running machine has locked.
-  const words = ['create', '-q', '-u', '-f', 'qcow2', '-F', 'qcow2', '-b', layer(next - 1), path, String(size)];
-  await promisify(execFile)('qemu-img', words);
+  const next = (await listLayers(disk)).length;
+  const path = join(disk, layerName(next));
+  // `-u` avoids opening the backing file, which a running machine has locked.
+  const args = [
+    'create',
+    '-q',
+    '-u',
+    '-f',
+    'qcow2',
+    '-F',
+    'qcow2',
+    '-b',
+    layerName(next - 1),
+    path,
+    String(virtualSizeBytes),
+  ];
+  await promisify(execFile)('qemu-img', args);
   return path;
 }
 
-/** Bytes that the last layer uses: what a node changed since it was created or last saved. */
+/** Returns the bytes that the last layer occupies: what a node changed since it was created or last saved. */
 export async function topLayerBytes(disk: string): Promise<number> {
   return (await stat(await topLayer(disk))).blocks * 512;
 }
 
-/** A hard link, or a copy if the folders are on different file systems. */
+/** Hard-links a file, or copies it if the paths are on different file systems. */
 export async function share(from: string, to: string): Promise<void> {
   try {
     await link(from, to);

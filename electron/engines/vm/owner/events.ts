@@ -1,5 +1,6 @@
 import type { ServerResponse } from 'node:http';
 
+/** An event of a virtual machine or its network, in the terms of the Docker API. */
 export interface OwnerEvent {
   readonly type: 'container' | 'network';
   readonly action: string;
@@ -7,7 +8,10 @@ export interface OwnerEvent {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** The events of the Docker API: a line of JSON for each one, sent to everybody who has asked for `/events`. */
+/**
+ * Implements the Docker API's `/events` for virtual machines: sends one line of JSON per event to every subscribed
+ * client.
+ */
 export class Events {
   readonly #followers = new Set<ServerResponse>();
 

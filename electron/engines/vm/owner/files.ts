@@ -7,35 +7,38 @@ import type { StoppedFiles } from './stopped-files.ts';
 
 const tar = '/lib/modules/quorate/bin/tar';
 
-/** Files of nodes as the Docker API has them: tars, packed and unpacked in the node. */
+/**
+ * Implements the Docker archive API for virtual machines: files travel as tar archives, which are packed and unpacked
+ * in the guest.
+ */
 export class Files {
   constructor(private readonly stopped: StoppedFiles) {}
 
-  /** @param folder absolute path of the folder that the files are unpacked in */
+  /** Unpacks an archive in a node. @param folder the absolute path of the destination folder */
   async write(node: Node, folder: string, archive: Buffer): Promise<void> {
-    await this.#use(node, true, async (agent) => {
-      // As in a container, the files must still be there if the node is killed right afterwards.
+    await this.#withAgent(node, true, async (agent) => {
+      // Sync, so that as in a container the files survive if the node is killed right afterwards.
       const { code, stderr } = await agent.run(['sh', '-c', '"$0" -x -f - -C "$1" && sync', tar, folder], archive);
       if (code !== 0) throw new Refusal(500, stderr.trim());
     });
   }
 
   /**
-   * Writes the tar of a path to `to` as fast as that takes it, and ends it.
-   * @throws Refusal 404 if there is no such file
+   * Streams the tar of a path to `to`, with backpressure, and closes it.
+   * @throws ApiError 404 if there is no such file
    */
   read(node: Node, path: string, to: Writable): Promise<void> {
-    return this.#use(node, false, async (agent) => {
+    return this.#withAgent(node, false, async (agent) => {
       const script = '[ -e "$1/$2" ] || exit 44; exec "$0" -c -f - -C "$1" "$2"';
-      const words = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
-      const { code, stderr } = await agent.run(words, undefined, to);
+      const argv = ['sh', '-c', script, tar, posix.dirname(path), posix.basename(path)];
+      const { code, stderr } = await agent.run(argv, undefined, to);
       if (code === 44) throw new Refusal(404, `Could not find the file ${path} in ${node.stored.name}`);
       if (code !== 0) throw new Refusal(500, stderr.trim());
       to.end();
     });
   }
 
-  #use<T>(node: Node, writes: boolean, act: (agent: Agent) => Promise<T>): Promise<T> {
+  #withAgent<T>(node: Node, writes: boolean, act: (agent: Agent) => Promise<T>): Promise<T> {
     if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
     return node.machine === null ? this.stopped.use(node, writes, act) : act(node.machine.agent);
   }

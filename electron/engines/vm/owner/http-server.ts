@@ -3,27 +3,30 @@ import type { Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { Refusal } from './refusal.ts';
 
-/** One call of the API. */
+/** One request to the owner process's API, as a route handler sees it. */
 export interface Call {
-  /** Parts of the path, e.g. `id`. */
+  /** The parameters in the path, e.g. `id`. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   readonly content: Buffer;
-  /** The content as parsed JSON. */
+  /** Parses `content` as JSON. */
   readonly body: <T>() => T;
   readonly response: ServerResponse;
 }
 
 /**
- * Handlers by method and path. `:id` is one part of the path, `*id` can have several. What a handler returns is the
- * response: bytes, or a value as JSON. A handler can also write the response itself.
+ * Handlers by method and path. `:id` matches one path segment, and `*id` one or more. A handler returns the response as
+ * bytes or as a value to encode as JSON, or writes the response itself.
  */
 export type Routes = Readonly<Record<string, (call: Call) => unknown>>;
 
-/** Takes over the connection of a call that begins the streams of a command. `accept` sends the response. */
+/**
+ * Takes over the connection of an `/exec/ID/start` request for the command's streams. `accept` sends the upgrade
+ * response.
+ */
 export type Upgrade = (id: string, socket: Socket, accept: () => void) => Promise<void>;
 
-/** Serves the API over HTTP. */
+/** Creates the HTTP server for the Docker-compatible API of the owner process, which runs all virtual machines. */
 export function serveApi(routes: Routes, upgrade: Upgrade): Server {
   const table = Object.entries(routes).map(([route, handle]) => {
     const [method = '', path = ''] = route.split(' ');
@@ -31,14 +34,14 @@ export function serveApi(routes: Routes, upgrade: Upgrade): Server {
     return { method, pattern: new RegExp(`^${pattern}$`), handle };
   });
 
-  async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async function handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const content = await buffer(request);
-    const { path, query } = addressOf(request);
+    const { path, query } = parseRequestUrl(request);
     for (const { method, pattern, handle } of table) {
-      const found = method === request.method?.replace('HEAD', 'GET') ? pattern.exec(path) : null;
-      if (found === null) continue;
+      const match = method === request.method?.replace('HEAD', 'GET') ? pattern.exec(path) : null;
+      if (match === null) continue;
       const parameters = Object.fromEntries(
-        Object.entries(found.groups ?? {}).map(([name, value]) => [name, decodeURIComponent(value)]),
+        Object.entries(match.groups ?? {}).map(([name, value]) => [name, decodeURIComponent(value)]),
       );
       const body = <T>() => JSON.parse(content.toString()) as T;
       const result = await handle({ parameters, query, content, body, response });
@@ -51,15 +54,15 @@ export function serveApi(routes: Routes, upgrade: Upgrade): Server {
   }
 
   const server = createServer((request, response) => {
-    answer(request, response).catch((error: unknown) => {
+    handleRequest(request, response).catch((error: unknown) => {
       if (response.headersSent) return response.destroy();
-      const { status, message } = explain(error);
+      const { status, message } = toErrorResponse(error);
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify({ message }));
     });
   });
   server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    const id = /^\/exec\/([^/]+)\/start$/.exec(addressOf(request).path)?.[1] ?? '';
+    const id = /^\/exec\/([^/]+)\/start$/.exec(parseRequestUrl(request).path)?.[1] ?? '';
     const begin = async () => {
       await skipBody(socket, head, Number(request.headers['content-length'] ?? 0));
       await upgrade(id, socket, () =>
@@ -67,7 +70,7 @@ export function serveApi(routes: Routes, upgrade: Upgrade): Server {
       );
     };
     begin().catch((error: unknown) => {
-      const { status, message } = explain(error);
+      const { status, message } = toErrorResponse(error);
       const body = JSON.stringify({ message });
       const length = Buffer.byteLength(body);
       socket.end(`HTTP/1.1 ${status} Error\r\nContent-Length: ${length}\r\nConnection: close\r\n\r\n${body}`);
@@ -76,28 +79,28 @@ export function serveApi(routes: Routes, upgrade: Upgrade): Server {
   return server;
 }
 
-/** Clients can put the version of the API before the path, e.g. `/v1.41/info`. */
-function addressOf(request: IncomingMessage): { readonly path: string; readonly query: URLSearchParams } {
+/** Splits a request's URL into path and query, dropping an API version prefix as in `/v1.41/info`. */
+function parseRequestUrl(request: IncomingMessage): { readonly path: string; readonly query: URLSearchParams } {
   const { pathname, searchParams } = new URL(request.url ?? '/', 'http://owner');
   return { path: pathname.replace(/^\/v\d+\.\d+(?=\/)/, ''), query: searchParams };
 }
 
-function explain(error: unknown): { readonly status: number; readonly message: string } {
+function toErrorResponse(error: unknown): { readonly status: number; readonly message: string } {
   if (error instanceof Refusal) return { status: error.status, message: error.message };
   console.error(error);
   return { status: 500, message: error instanceof Error ? error.message : String(error) };
 }
 
-/** After the headers, Node leaves the connection as it is, so the body still comes before the input of the command. */
+/** Discards the body of an upgrade request. Node leaves it on the connection, where it precedes the command's stdin. */
 async function skipBody(socket: Socket, head: Buffer, length: number): Promise<void> {
-  let got = head;
-  while (got.length < length) {
+  let received = head;
+  while (received.length < length) {
     const more = await new Promise<Buffer>((resolve, reject) => {
       socket.once('data', resolve);
       socket.once('close', () => reject(new Error('The client has closed the connection.')));
     });
-    got = Buffer.concat([got, more]);
+    received = Buffer.concat([received, more]);
   }
   socket.pause();
-  if (got.length > length) socket.unshift(got.subarray(length));
+  if (received.length > length) socket.unshift(received.subarray(length));
 }

@@ -1,25 +1,31 @@
 import { utils } from 'ssh2';
 import { readJson, writeJson } from './json-file.ts';
 
-/** Keys of an agent, in OpenSSH format. */
+/** The SSH key pair with which the owner process logs in to the agents in virtual machines, in OpenSSH format. */
 export interface Keys {
   readonly private: string;
   readonly public: string;
 }
 
-/** The keys for the agents of all machines. They stay the same, because saved memory contains the public one. */
+/**
+ * Loads the key pair for all machines, generating it on first use. It must stay the same, because saved memory contains
+ * the public key.
+ */
 export async function openKeys(file: string): Promise<Keys> {
-  const kept = await readJson<Keys>(file);
-  if (kept !== null && areUsable(kept)) return kept;
-  const keys = newKeys();
+  const stored = await readJson<Keys>(file);
+  if (stored !== null && areUsable(stored)) return stored;
+  const keys = generateKeys();
   await writeJson(file, keys);
   return keys;
 }
 
-function newKeys(): Keys {
+function generateKeys(): Keys {
   const keys = utils.generateKeyPairSync('ed25519', { comment: 'quorate' });
-  return areUsable(keys) ? keys : newKeys();
+  return areUsable(keys) ? keys : generateKeys();
 }
 
-/** ssh2 drops the first byte of a public key if it is zero, so it cannot read one in 256 of its own keys. */
+/**
+ * Checks that ssh2 can parse a key pair. It drops the first byte of a public key if that is zero, so it cannot read one
+ * in 256 of the keys that it generates.
+ */
 const areUsable = (keys: Keys): boolean => !(utils.parseKey(keys.private) instanceof Error);

@@ -1,4 +1,7 @@
-/** An object of a list of the Docker API. Its labels can be filtered. */
+/**
+ * An entry in a list response of the Docker API, such as a network, volume or image. Clients can filter such lists by
+ * `Labels`.
+ */
 export interface Listed {
   readonly Labels: Readonly<Record<string, string>>;
   readonly [property: string]: unknown;

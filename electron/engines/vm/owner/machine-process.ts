@@ -3,9 +3,9 @@ import { setTimeout } from 'node:timers/promises';
 import { statOf } from '../../../lib/process-stat.ts';
 
 /**
- * A machine is recognised by its command line, which has the id of its node: process ids are used again, and other
- * programs start QEMU, too.
- * @returns its process id; null if it does not run
+ * Finds the QEMU process of a node by the node's id in its command line. A stored process id would not do, since ids
+ * are reused and other programs start QEMU too.
+ * @returns its process id, or null if it is not running
  */
 export async function machineProcess(id: string): Promise<number | null> {
   for (const pid of await readdir('/proc'))
@@ -15,25 +15,28 @@ export async function machineProcess(id: string): Promise<number | null> {
 
 async function isMachine(pid: number, id: string): Promise<boolean> {
   try {
-    const words = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).split('\0');
-    return words[words.indexOf('-uuid') + 1] === id;
+    const argv = (await readFile(`/proc/${pid}/cmdline`, 'utf8')).split('\0');
+    return argv[argv.indexOf('-uuid') + 1] === id;
   } catch {
-    // It has ended.
+    // The process has exited.
     return false;
   }
 }
 
-/** Kills a machine, if it still runs, and resolves when it has ended. */
+/** Kills the QEMU process of a node, if it still runs, and resolves when it has exited. */
 export async function killMachine(id: string): Promise<void> {
-  const until = Date.now() + 10_000;
+  const deadlineAt = Date.now() + 10_000;
   for (let pid = await machineProcess(id); pid !== null; pid = (await isMachine(pid, id)) ? pid : null) {
-    if (Date.now() > until) throw new Error(`Process ${pid} does not end.`);
+    if (Date.now() > deadlineAt) throw new Error(`Process ${pid} does not end.`);
     process.kill(pid, 'SIGKILL');
     await setTimeout(10);
   }
 }
 
-/** What a process has used so far: nanoseconds of processor time, and bytes of memory now. Null if it has ended. */
+/**
+ * Reads the CPU time that a process has used, in nanoseconds, and its current memory in bytes. Returns null if it has
+ * exited.
+ */
 export function usageOf(pid: number): { readonly nanos: number; readonly bytes: number } | null {
   const stat = statOf(pid);
   return stat && { nanos: stat.ticks * 1e7, bytes: stat.pages * 4096 };

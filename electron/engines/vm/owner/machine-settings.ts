@@ -2,13 +2,13 @@ import { shellLine } from '../../../../shared/text/shell-line.ts';
 import type { StoredNode } from './stored-node.ts';
 
 export interface SettingsOptions {
-  /** Public key that the agent accepts. */
+  /** The public key that the machine's SSH agent accepts. */
   readonly key: string;
-  /** Without its first program, the machine only gives access to the files of the node. */
+  /** Whether to run the node's main program. Without it, the machine only gives access to the node's files. */
   readonly withCommand: boolean;
 }
 
-/** The description of a node for its machine: assignments that `resources/vm/init` reads. */
+/** Formats a node's settings as shell assignments, which `resources/vm/init` reads when the virtual machine boots. */
 export function machineSettings(node: StoredNode, { key, withCommand }: SettingsOptions): string {
   const variables = node.environment.map((one) => {
     const at = one.indexOf('=');
@@ -31,5 +31,5 @@ export function machineSettings(node: StoredNode, { key, withCommand }: Settings
     .join('');
 }
 
-/** The serial number by which a machine recognises the disk of a volume. */
+/** Returns the serial number by which a machine recognises the disk of a volume. */
 export const volumeSerial = (index: number) => `volume${index}`;

@@ -4,36 +4,38 @@ import { volumeSerial } from './machine-settings.ts';
 import type { StoredNode } from './stored-node.ts';
 
 /**
- * MiB that a machine has in addition to the memory limit of its node: the kernel of a container belongs to the host,
- * and is not counted there.
+ * The memory that a machine gets in addition to its node's limit, for its kernel. A container shares the host's kernel,
+ * which its limit does not count.
  */
 export const kernelMemoryMiB = 96;
 
+/** The disk files of a virtual machine. */
 export interface MachineDisks {
-  /** The layer that is written. Paths are relative to the folder of this process. */
+  /** The writable layer of the root disk. Paths are relative to this process's working directory. */
   readonly root: string;
   readonly volumes: readonly string[];
 }
 
 /**
- * Sockets and files in the folder of a node. QEMU is started there, because paths of sockets can only have 107 bytes.
+ * The names of the sockets and files in a node's folder. QEMU is started in that folder, because socket paths are
+ * limited to 107 bytes.
  */
 export const machineFiles = {
   control: 'control.sock',
   agent: 'agent.sock',
   network: (index: number) => `network${index}.sock`,
-  /** The exit code of the first program. */
+  /** The file that receives the exit code of the node's main program. */
   end: 'end',
   settings: 'settings',
   console: 'console.log',
-  /** Saved memory that the next start continues from. */
+  /** Saved memory from which the next start resumes. */
   memory: 'memory',
 } as const;
 
 /**
- * The arguments of `qemu-system-x86_64` for a node.
- * @param folder of the node, where QEMU is started
- * @param resumes whether it waits for saved memory
+ * Builds the arguments of `qemu-system-x86_64` for a node.
+ * @param folder the node's folder, where QEMU is started
+ * @param resumes whether QEMU waits for saved memory to be loaded
  */
 export function machineWords(
   node: StoredNode,
@@ -89,7 +91,10 @@ export function machineWords(
 
 const file = (filename: string) => ({ driver: 'file', filename });
 
-/** A disk. The host's page cache is enough: it outlives a killed machine, though not a crash of the host. */
+/**
+ * Describes a qcow2 disk. Flushes are skipped: the host's page cache survives a killed machine, though not a crash of
+ * the host.
+ */
 function blockDevice(name: string, filename: string): object {
   const cache = { direct: false, 'no-flush': true };
   return { driver: 'qcow2', 'node-name': name, discard: 'unmap', cache, file: file(filename) };

@@ -15,18 +15,18 @@ import { StoppedFiles } from './stopped-files.ts';
 import { Volumes } from './volumes.ts';
 
 /**
- * Entry of the owner process of all virtual machines: `vm-owner.js STATE CACHE BUILT-AT BUILD`. It serves the Docker
- * API on a socket in the folder STATE, and holds the switches and the connections to the machines. It ends when no
- * machine runs and no client is connected. If it is killed, the machines keep running, and the next client starts it
- * again.
+ * The entry point of the owner process, the daemon that runs all virtual machines:
+ * `vm-owner.js STATE CACHE BUILT-AT BUILD`. It serves the Docker API on a socket in the folder STATE, and holds the
+ * software switches and the connections to the machines. It exits when no machine runs and no client is connected. If
+ * it is killed, the machines keep running, and the next client starts it again.
  */
 const [, , state = '', cache = '', builtAt = '', build = ''] = process.argv;
-/** Milliseconds between two checks whether it is still needed. */
-const interval = 5000;
+/** The interval between checks of whether this process is still needed. */
+const idleCheckIntervalMs = 5000;
 
 process.umask(0o077);
 await mkdir(state, { recursive: true });
-// All paths are relative to this folder, since those of sockets can only have 107 bytes.
+// All paths are relative to this folder, since socket paths are limited to 107 bytes.
 process.chdir(state);
 
 const folders = { state, cache };
@@ -34,9 +34,9 @@ const kit = kitFolder(folders);
 let accelerator: Promise<Accelerator> | null = null;
 const events = new Events();
 const saved = new SavedNodes();
-const networks: Networks = new Networks(events, (network) => namesOf((node) => node.uses(network)));
+const networks: Networks = new Networks(events, (network) => listNodeNames((node) => node.uses(network)));
 const volumes: Volumes = new Volumes((volume) =>
-  namesOf(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
+  listNodeNames(({ stored }) => stored.volumes.some(({ name }) => name === volume)),
 );
 const nodes = new Nodes({
   events,
@@ -48,7 +48,7 @@ const nodes = new Nodes({
   accelerator: () => (accelerator ??= findAccelerator(kit)),
   imageFolder: (tag) => imageFolder(folders, tag),
 });
-const namesOf = (isUser: (node: Nodes['all'][number]) => boolean) =>
+const listNodeNames = (isUser: (node: Nodes['all'][number]) => boolean) =>
   nodes.all.filter(isUser).map(({ stored }) => stored.name);
 
 await Promise.all([networks.open(), volumes.open(), saved.open()]);
@@ -76,7 +76,7 @@ setInterval(() => {
   server.getConnections((_error, count) => {
     if (count === 0 && nodes.all.every(({ machine }) => machine === null)) quit();
   });
-}, interval);
+}, idleCheckIntervalMs);
 
 function quit(): void {
   rmSync(socketName, { force: true });

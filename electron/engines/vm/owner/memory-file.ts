@@ -12,9 +12,9 @@ interface Migration {
 }
 
 /**
- * Writes the memory of a machine that stands still to a file. QEMU only sends it over a socket here, since its sandbox
- * forbids other programs.
- * @param folder of the node, where QEMU runs
+ * Writes the memory of a paused machine to a file, using QEMU's migration. The data goes through a socket, since QEMU's
+ * sandbox forbids it to start other programs.
+ * @param folder the node's folder, where QEMU runs
  */
 export async function saveMemory(qmp: Qmp, folder: string, file: string): Promise<void> {
   const name = 'save.sock';
@@ -23,25 +23,28 @@ export async function saveMemory(qmp: Qmp, folder: string, file: string): Promis
     const written = new Promise<Socket>((resolve) => server.once('connection', resolve)).then((socket) =>
       copy(socket, 'to', file),
     );
-    // QEMU's own limit, 128 MiB/s, is for real networks.
+    // Lift QEMU's default limit of 128 MiB/s, which is meant for real networks.
     await qmp.run('migrate-set-parameters', { 'max-bandwidth': 2 ** 40, 'downtime-limit': 60_000 });
-    await Promise.all([written, qmp.run('migrate', { uri: `unix:${name}` }).then(() => finished(qmp))]);
+    await Promise.all([written, qmp.run('migrate', { uri: `unix:${name}` }).then(() => waitForMigration(qmp))]);
   } finally {
     server.close();
   }
 }
 
-/** Loads the memory into a machine that was started with `-incoming defer`. It stands still afterwards. */
+/** Loads saved memory into a machine that was started with `-incoming defer`. The machine is paused afterwards. */
 export async function loadMemory(qmp: Qmp, folder: string, file: string): Promise<void> {
   const name = 'load.sock';
   await qmp.run('migrate-incoming', { uri: `unix:${name}` });
   const socket = await connected(`${folder}/${name}`, () => Promise.resolve(true));
   await copy(socket, 'from', file);
-  await finished(qmp);
+  await waitForMigration(qmp);
   await rm(`${folder}/${name}`, { force: true });
 }
 
-/** Another process copies the bytes: this one has a single thread for all machines, which stand still meanwhile. */
+/**
+ * Copies between a socket and a file with `cat`. A child process is used because this one has a single thread for all
+ * machines, which would stall meanwhile.
+ */
 async function copy(socket: Socket, direction: 'to' | 'from', path: string): Promise<void> {
   const file = await open(path, direction === 'to' ? 'w' : 'r', 0o600);
   try {
@@ -55,8 +58,11 @@ async function copy(socket: Socket, direction: 'to' | 'from', path: string): Pro
   }
 }
 
-/** The limit is that of the caller: the machine ends with it. */
-async function finished(qmp: Qmp): Promise<void> {
+/**
+ * Polls until the migration has completed. There is no timeout here: the caller has one, and polling fails when the
+ * machine exits.
+ */
+async function waitForMigration(qmp: Qmp): Promise<void> {
   for (;;) {
     const { status, 'error-desc': why } = await qmp.run<Migration>('query-migrate');
     if (status === 'completed') return;

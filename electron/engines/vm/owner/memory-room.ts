@@ -6,37 +6,39 @@ import type { Node } from './node.ts';
 import { Refusal } from './refusal.ts';
 import type { StoredNode } from './stored-node.ts';
 
-/** MiB that stay free for other programs. */
-const reserve = 256;
+/** The memory that is left free for other programs. */
+const reserveMiB = 256;
 
 const sum = (list: readonly number[]) => list.reduce((total, one) => total + one, 0);
 
 /**
- * Refuses machines that do not fit into the memory of this computer.
- * @param coming all nodes of the lab that have not started yet
- * @param others nodes whose machines may run, and then can still use more than they do now
- * @throws Refusal 500 with the figures
+ * Asserts that new virtual machines fit into this computer's memory.
+ * @param pendingNodes all nodes of the lab that have not started yet
+ * @param others nodes whose machines may be running, and can still grow to their full size
+ * @throws ApiError 500 with the figures
  */
 export async function refuseTooLarge(
-  coming: readonly StoredNode[],
+  pendingNodes: readonly StoredNode[],
   others: readonly Node[],
-  { memoryMiB: own }: Accelerator,
+  { memoryMiB: qemuOverheadMiB }: Accelerator,
 ): Promise<void> {
-  const whole = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + own;
-  const promised = others.map(({ stored, machine }) => {
+  const totalMiB = ({ memoryMiB }: StoredNode) => memoryMiB + kernelMemoryMiB + qemuOverheadMiB;
+  const committedMiB = others.map(({ stored, machine }) => {
     const usage = machine === null ? null : usageOf(machine.pid);
-    return usage === null ? 0 : Math.max(0, whole(stored) - usage.bytes / (1024 * 1024));
+    return usage === null ? 0 : Math.max(0, totalMiB(stored) - usage.bytes / (1024 * 1024));
   });
-  const free = Math.floor((await availableMiB()) - sum(promised) - reserve);
-  const needed = sum(coming.map(whole));
-  if (needed <= free) return;
+  const freeMiB = Math.floor((await readAvailableMiB()) - sum(committedMiB) - reserveMiB);
+  const neededMiB = sum(pendingNodes.map(totalMiB));
+  if (neededMiB <= freeMiB) return;
   const machines =
-    coming.length === 1 ? 'its virtual machine needs' : `the ${coming.length} virtual machines of this lab need`;
-  throw new Refusal(500, `not enough memory: ${machines} ${needed} MiB, and ${Math.max(0, free)} MiB are free`);
+    pendingNodes.length === 1
+      ? 'its virtual machine needs'
+      : `the ${pendingNodes.length} virtual machines of this lab need`;
+  throw new Refusal(500, `not enough memory: ${machines} ${neededMiB} MiB, and ${Math.max(0, freeMiB)} MiB are free`);
 }
 
-/** MiB that programs can get without swapping (proc(5), `MemAvailable`). */
-async function availableMiB(): Promise<number> {
+/** Reads how much memory programs can get without swapping (proc(5), `MemAvailable`). */
+async function readAvailableMiB(): Promise<number> {
   const [, kibibytes] = /^MemAvailable:\s+(\d+)/m.exec(await readFile('/proc/meminfo', 'utf8')) ?? [];
   return Number(kibibytes) / 1024;
 }

@@ -18,15 +18,18 @@ interface StoredNetwork {
   readonly subnet: string;
   readonly internal: boolean;
   readonly labels: Readonly<Record<string, string>>;
-  /** Faults of links, also those that have ended by now. */
+  /** The link faults, including expired ones. */
   readonly links: readonly LinkState[];
 }
 
-/** Networks of the Docker API (`POST /networks/create`). Each one is a switch. */
+/**
+ * Implements the Docker networks API for virtual machines. Each network is a software Ethernet switch, and is stored as
+ * a JSON file.
+ */
 export class Networks {
-  readonly #all = new Map<string, { readonly stored: StoredNetwork; readonly switch: Switch }>();
+  readonly #networks = new Map<string, { readonly stored: StoredNetwork; readonly switch: Switch }>();
 
-  /** @param usersOf names of the running nodes that are connected to a network */
+  /** @param usersOf lists the names of the running nodes that are connected to a network */
   constructor(
     private readonly events: Events,
     private readonly usersOf: (network: string) => readonly string[],
@@ -37,23 +40,23 @@ export class Networks {
     for (const file of await readdir(folder)) {
       const stored = file.endsWith('.json') ? await readJson<StoredNetwork>(`${folder}/${file}`) : null;
       if (stored === null) continue;
-      const own = new Switch();
-      own.links = stored.links;
-      this.#all.set(stored.name, { stored, switch: own });
+      const networkSwitch = new Switch();
+      networkSwitch.links = stored.links;
+      this.#networks.set(stored.name, { stored, switch: networkSwitch });
     }
   }
 
   get count(): number {
-    return this.#all.size;
+    return this.#networks.size;
   }
 
   async create(body: NetworkBody): Promise<{ readonly Id: string }> {
     const { Name: name, Labels: labels, IPAM, Internal: internal = false } = body;
     const subnet = IPAM?.Config?.[0]?.Subnet ?? '';
-    if (this.#all.has(name)) throw new Refusal(409, `network with name ${name} already exists`);
-    const taken = [...this.#all.values()].find(({ stored }) => overlap(stored.subnet, subnet));
-    if (taken !== undefined)
-      throw new Refusal(403, `Pool overlaps with other one on this address space: ${taken.stored.name}`);
+    if (this.#networks.has(name)) throw new Refusal(409, `network with name ${name} already exists`);
+    const overlapping = [...this.#networks.values()].find(({ stored }) => overlap(stored.subnet, subnet));
+    if (overlapping !== undefined)
+      throw new Refusal(403, `Pool overlaps with other one on this address space: ${overlapping.stored.name}`);
     const stored: StoredNetwork = {
       version: 1,
       id: randomUUID(),
@@ -63,36 +66,36 @@ export class Networks {
       labels: labels ?? {},
       links: [],
     };
-    this.#all.set(name, { stored, switch: new Switch() });
-    await writeJson(fileOf(name), stored);
+    this.#networks.set(name, { stored, switch: new Switch() });
+    await writeJson(getFilePath(name), stored);
     this.events.send({ type: 'network', action: 'create', id: stored.id, attributes: { name } });
     return { Id: stored.id };
   }
 
   async remove(name: string): Promise<void> {
-    const found = this.#find(name);
-    if (found === undefined) throw new Refusal(404, `network ${name} not found`);
-    const users = this.usersOf(found.stored.name);
+    const network = this.#find(name);
+    if (network === undefined) throw new Refusal(404, `network ${name} not found`);
+    const users = this.usersOf(network.stored.name);
     if (users.length > 0) throw new Refusal(403, `network ${name} has active endpoints: ${users.join(', ')}`);
-    this.#all.delete(found.stored.name);
-    await rm(fileOf(found.stored.name), { force: true });
-    this.events.send({ type: 'network', action: 'destroy', id: found.stored.id, attributes: { name } });
+    this.#networks.delete(network.stored.name);
+    await rm(getFilePath(network.stored.name), { force: true });
+    this.events.send({ type: 'network', action: 'destroy', id: network.stored.id, attributes: { name } });
   }
 
   /** Replaces all faults of a network. */
   async setLinks(name: string, { Links: links }: { readonly Links?: readonly LinkState[] }): Promise<void> {
-    const found = this.#find(name);
-    if (found === undefined) throw new Refusal(404, `network ${name} not found`);
+    const network = this.#find(name);
+    if (network === undefined) throw new Refusal(404, `network ${name} not found`);
     if (!Array.isArray(links)) throw new Refusal(400, 'Links has to be a list');
-    const stored = { ...found.stored, links };
-    this.#all.set(stored.name, { stored, switch: found.switch });
-    found.switch.links = links;
-    await writeJson(fileOf(stored.name), stored);
+    const stored = { ...network.stored, links };
+    this.#networks.set(stored.name, { stored, switch: network.switch });
+    network.switch.links = links;
+    await writeJson(getFilePath(stored.name), stored);
     this.events.send({ type: 'network', action: 'links', id: stored.id, attributes: { name: stored.name } });
   }
 
   list(): readonly Listed[] {
-    return [...this.#all.values()].map(({ stored: { id, name, subnet, internal, labels, links } }) => ({
+    return [...this.#networks.values()].map(({ stored: { id, name, subnet, internal, labels, links } }) => ({
       Id: id,
       Name: name,
       Driver: 'switch',
@@ -103,19 +106,20 @@ export class Networks {
     }));
   }
 
-  /** @throws Refusal 404 */
+  /** Returns a network by name or id. @throws ApiError 404 */
   need(name: string): { readonly id: string; readonly name: string; readonly prefix: string; readonly switch: Switch } {
-    const found = this.#find(name);
-    if (found === undefined) throw new Refusal(404, `network ${name} not found`);
-    const { id, name: full, subnet } = found.stored;
-    return { id, name: full, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: found.switch };
+    const network = this.#find(name);
+    if (network === undefined) throw new Refusal(404, `network ${name} not found`);
+    const { id, name: fullName, subnet } = network.stored;
+    return { id, name: fullName, prefix: subnet.slice(subnet.indexOf('/') + 1), switch: network.switch };
   }
 
   #find(name: string) {
-    return this.#all.get(name) ?? [...this.#all.values()].find(({ stored }) => stored.id === name);
+    return this.#networks.get(name) ?? [...this.#networks.values()].find(({ stored }) => stored.id === name);
   }
 }
 
+/** The body of `POST /networks/create`. */
 export interface NetworkBody {
   readonly Name: string;
   readonly Internal?: boolean;
@@ -123,14 +127,14 @@ export interface NetworkBody {
   readonly IPAM?: { readonly Config?: readonly { readonly Subnet: string }[] };
 }
 
-const fileOf = (name: string) => `${folder}/${encodeURIComponent(name)}.json`;
+const getFilePath = (name: string) => `${folder}/${encodeURIComponent(name)}.json`;
 
-/** Two subnets overlap if the smaller one begins within the larger one. */
+/** Checks whether two subnets overlap, which they do if one begins within the other. */
 function overlap(a: string, b: string): boolean {
-  return begins(a, b) || begins(b, a);
+  return beginsWithin(a, b) || beginsWithin(b, a);
 }
 
-function begins(subnet: string, within: string): boolean {
+function beginsWithin(subnet: string, within: string): boolean {
   const [address = '', prefix = ''] = within.split('/');
   const list = new BlockList();
   list.addSubnet(address, Number(prefix));

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import type { Hardware, StoredNode } from './stored-node.ts';
 
-/** The parts of `POST /containers/create` that matter for a machine (`docker/nodes.ts` sends it). */
+/**
+ * The parts of the body of `POST /containers/create` that matter for a virtual machine (`docker/nodes.ts` sends it).
+ */
 export interface NodeBody {
   readonly Image: string;
   readonly Hostname?: string;
@@ -19,7 +21,7 @@ export interface NodeBody {
   };
 }
 
-/** What a container image says about its first program (OCI image configuration). */
+/** The fields of an OCI image configuration that describe the main program. */
 export interface ImageConfig {
   readonly Env?: readonly string[] | null;
   readonly Entrypoint?: readonly string[] | null;
@@ -29,20 +31,23 @@ export interface ImageConfig {
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
 
-/** Default of containers without a limit. */
-const defaultMemory = 256 * 1024 * 1024;
+/** The memory of a node that is created without a limit. */
+const defaultMemoryBytes = 256 * 1024 * 1024;
 
-/** A new node without network cards. @param of the image, or the saved node that it continues */
+/**
+ * Builds the stored description of a new node, without network interfaces.
+ * @param source the image's configuration, or the saved node that is being restored
+ */
 export function newNode(
   name: string,
   body: NodeBody,
-  of:
+  source:
     | { readonly config: ImageConfig; readonly hardware: Hardware }
     | { readonly saved: StoredNode; readonly labels: StoredNode['labels'] },
 ): StoredNode {
-  const own = body.Env ?? [];
-  const memoryMiB = Math.round((body.HostConfig?.Memory || defaultMemory) / (1024 * 1024));
-  const rest = {
+  const nodeEnvironment = body.Env ?? [];
+  const memoryMiB = Math.round((body.HostConfig?.Memory || defaultMemoryBytes) / (1024 * 1024));
+  const common = {
     version: 1,
     id: randomUUID(),
     name,
@@ -57,22 +62,22 @@ export function newNode(
     finished: null,
     exitCode: null,
   } as const;
-  if ('saved' in of) {
-    const { environment, directory, command, hardware, memoryMiB: same } = of.saved;
+  if ('saved' in source) {
+    const { environment, directory, command, hardware, memoryMiB: savedMemoryMiB } = source.saved;
     return {
-      ...rest,
+      ...common,
       environment,
       directory,
       command,
       hardware,
-      memoryMiB: same,
-      labels: { ...of.labels, ...body.Labels },
+      memoryMiB: savedMemoryMiB,
+      labels: { ...source.labels, ...body.Labels },
     };
   }
-  const { config, hardware } = of;
+  const { config, hardware } = source;
   return {
-    ...rest,
-    environment: [...(config.Env ?? []), ...own],
+    ...common,
+    environment: [...(config.Env ?? []), ...nodeEnvironment],
     directory: config.WorkingDir || '/',
     command: [...asUser(config.User), ...(config.Entrypoint ?? []), ...(config.Cmd ?? [])],
     memoryMiB,
@@ -81,6 +86,6 @@ export function newNode(
   };
 }
 
-/** Words before a command that run it as the user of the image (setpriv(1)). */
+/** Returns the command prefix that runs a command as the image's user (setpriv(1)). */
 const asUser = (user = ''): readonly string[] =>
   user === '' ? [] : ['/usr/bin/setpriv', '--reuid', user, '--regid', user, '--init-groups'];

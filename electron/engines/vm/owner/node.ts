@@ -25,13 +25,16 @@ export interface NodeDeps {
   readonly keys: Keys;
 }
 
-/** A node of the Docker API: its description, its disks, and its machine while it runs. */
+/**
+ * A node in the owner process, which the Docker API presents as a container: its stored description, its disks and,
+ * while it runs, its QEMU machine.
+ */
 export class Node {
   #machine: Machine | null = null;
   #isPaused = false;
-  /** Resolves when the end of the last machine is recorded. */
-  #end: Promise<void> = Promise.resolve();
-  /** Starting, stopping and saving exclude each other. */
+  /** Resolves when the exit of the most recent machine has been recorded. */
+  #exitRecorded: Promise<void> = Promise.resolve();
+  /** A mutex that serialises starting, stopping and saving. */
   readonly inTurn = pLimit(1);
   readonly #writes = pLimit(1);
 
@@ -48,7 +51,7 @@ export class Node {
     return this.description.id;
   }
 
-  /** Its folder, relative to that of this process. */
+  /** The node's folder, relative to this process's working directory. */
   get folder(): string {
     return `nodes/${this.id}`;
   }
@@ -62,32 +65,32 @@ export class Node {
     return this.description.started === null ? 'created' : 'exited';
   }
 
-  /** Whether it runs and is connected to a network. */
+  /** Checks whether the node runs and is connected to a network. */
   uses(network: string): boolean {
     const { interfaces, cut } = this.description;
     return this.#machine !== null && !cut.includes(network) && interfaces.some((one) => one.network === network);
   }
 
-  /** Finds its machine again after this process was killed, or records that the machine has ended meanwhile. */
+  /** After a restart of this process, reconnects to the node's machine, or records that it has exited meanwhile. */
   async open(): Promise<void> {
     const { started, finished } = this.description;
     if (started === null || finished !== null) return killMachine(this.id);
     try {
       const machine = await Machine.find(this.#machineOptions());
-      if (machine === null) return await this.#recordEnd(await this.#lastSign());
+      if (machine === null) return await this.#recordExit(await this.#estimateExitedAt());
       this.#follow(machine);
       this.#isPaused = await machine.isPaused();
       await this.#plugAll(machine);
     } catch (error) {
-      // Nobody can control this machine. The other nodes must not suffer from that.
+      // The machine cannot be controlled, so kill it rather than fail for all other nodes too.
       console.error(`${this.description.name} was ended:`, error);
       await killMachine(this.id);
-      if (this.#machine === null) await this.#recordEnd(Date.now());
-      else await this.#end;
+      if (this.#machine === null) await this.#recordExit(Date.now());
+      else await this.#exitRecorded;
     }
   }
 
-  /** Resolves when its agent responds. @returns false if it runs already */
+  /** Starts the node, and resolves when its agent responds. @returns false if it was already running */
   start(): Promise<boolean> {
     return this.inTurn(async () => {
       if (this.#machine !== null) return false;
@@ -95,67 +98,67 @@ export class Node {
       const resumes = await exists(`${this.folder}/${machineFiles.memory}`);
       await this.#store({ started: new Date().toISOString(), finished: null, exitCode: null });
       const machine = await this.launch({ withCommand: true, resumes }).catch(async (error: unknown) => {
-        await this.#recordEnd(Date.now());
+        await this.#recordExit(Date.now());
         throw error;
       });
       this.#follow(machine);
       const plug = () => this.#plugAll(machine);
       await (resumes ? machine.agent.whileResuming(this.#resume(machine).then(plug)) : plug());
-      // A first program can end before the agent responds. The node was started nevertheless.
-      await machine.agent.ready().catch(() => this.#end);
+      // The main program can exit before the agent responds. That still counts as a start.
+      await machine.agent.ready().catch(() => this.#exitRecorded);
       if (resumes && this.#machine !== null) await machine.agent.wake();
-      this.#send('start');
+      this.#emitEvent('start');
       return true;
     });
   }
 
-  /** Asks the first program to end, and cuts the power after the grace period. */
+  /** Sends SIGTERM to the node's main program, and kills QEMU after the grace period. */
   async stop(graceSeconds: number): Promise<void> {
     await this.inTurn(async () => {
       const machine = this.#machine;
       if (machine === null) return;
       if (this.#isPaused) await this.unpause();
-      this.#send('kill');
-      const asked = machine.agent.run(['sh', '-c', 'kill -TERM "$(cat /run/quorate/pid)"']);
-      // Fails if the machine ends first.
-      asked.catch(() => undefined);
+      this.#emitEvent('kill');
+      const termination = machine.agent.run(['sh', '-c', 'kill -TERM "$(cat /run/quorate/pid)"']);
+      // This fails if the machine exits first.
+      termination.catch(() => undefined);
       const { timeoutFactor } = await this.deps.accelerator();
-      const late = setTimeout(() => void machine.kill(), graceSeconds * 1000 * timeoutFactor);
-      await this.#end;
-      clearTimeout(late);
-      this.#send('stop');
+      const killTimer = setTimeout(() => void machine.kill(), graceSeconds * 1000 * timeoutFactor);
+      await this.#exitRecorded;
+      clearTimeout(killTimer);
+      this.#emitEvent('stop');
     });
   }
 
-  /** Cuts the power. */
+  /** Kills the node's QEMU process, without shutting down the guest. */
   async kill(): Promise<void> {
     if (this.#machine === null) return;
-    this.#send('kill');
+    this.#emitEvent('kill');
     await killMachine(this.id);
-    await this.#end;
+    await this.#exitRecorded;
   }
 
   async pause(): Promise<void> {
-    const machine = this.#running('pause');
+    const machine = this.#requireMachine('pause');
     if (this.#isPaused) return;
     await machine.qmp.run('stop');
     this.#isPaused = true;
-    this.#send('pause');
+    this.#emitEvent('pause');
   }
 
   async unpause(): Promise<void> {
-    const machine = this.#running('unpause');
+    const machine = this.#requireMachine('unpause');
     if (!this.#isPaused) return;
     await machine.qmp.run('cont');
     this.#isPaused = false;
-    this.#send('unpause');
+    this.#emitEvent('unpause');
     machine.agent.wake().catch((error: unknown) => {
       if (this.#machine === machine) console.error(`${this.description.name}:`, error);
     });
   }
 
   async connect(network: string, address: string): Promise<void> {
-    const { name, prefix, switch: own } = this.deps.networks.need(network);
+    const { name, prefix, switch: networkSwitch } = this.deps.networks.need(network);
     const { interfaces, cut, started } = this.description;
     const index = interfaces.findIndex((one) => one.network === name);
     if (index === -1) {
@@ -165,9 +168,9 @@ export class Node {
     }
     if (!cut.includes(name)) throw new Refusal(403, `endpoint already exists in network ${name}`);
     await this.#store({ cut: cut.filter((one) => one !== name) });
-    this.#machine?.ports[index]?.plugInto(own);
+    this.#machine?.ports[index]?.plugInto(networkSwitch);
     await this.#machine?.setLink(index, true);
-    this.#send('connect');
+    this.#emitEvent('connect');
   }
 
   async disconnect(network: string): Promise<void> {
@@ -178,20 +181,20 @@ export class Node {
     await this.#store({ cut: [...cut, name] });
     this.#machine?.ports[index]?.plugInto(null);
     await this.#machine?.setLink(index, false);
-    this.#send('disconnect');
+    this.#emitEvent('disconnect');
   }
 
-  /** Ends its machine and removes its folder. */
+  /** Kills the node's machine and removes its folder. */
   async remove(): Promise<void> {
     await this.kill();
     await this.inTurn(async () => {
       await killMachine(this.id);
       await rm(this.folder, { recursive: true, force: true });
     });
-    this.#send('destroy');
+    this.#emitEvent('destroy');
   }
 
-  /** Starts QEMU for this node, and connects to it. @param disks others than its own */
+  /** Starts QEMU for this node, and connects to it. @param disks the disks to use instead of the node's own */
   async launch(
     { withCommand, resumes }: { readonly withCommand: boolean; readonly resumes: boolean },
     disks?: MachineDisks,
@@ -201,15 +204,15 @@ export class Node {
     const settings = machineSettings(this.description, { key: keys.public, withCommand });
     await machineFile(`${this.folder}/${machineFiles.settings}`).write(settings);
     await rm(`${this.folder}/${machineFiles.end}`, { force: true });
-    const words = machineWords(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
-    return Machine.start(this.#machineOptions(), words).catch(async (error: unknown) => {
+    const qemuArgs = machineWords(this.description, this.folder, disks ?? (await this.#disks()), accelerator, resumes);
+    return Machine.start(this.#machineOptions(), qemuArgs).catch(async (error: unknown) => {
       const log = await readFile(`${this.folder}/qemu.log`, 'utf8').catch(() => '');
       throw new Refusal(500, `QEMU does not start: ${log.trim() || String(error)}`);
     });
   }
 
-  /** @throws Refusal 409 with the words that `docker/errors.ts` knows */
-  #running(what: string): Machine {
+  /** Returns the running machine. @throws ApiError 409 with a message that `docker/errors.ts` recognises */
+  #requireMachine(what: string): Machine {
     if (this.#machine === null) throw new Refusal(409, `Container ${this.id} is not running: cannot ${what}`);
     return this.#machine;
   }
@@ -221,7 +224,7 @@ export class Node {
       await machine.qmp.run('cont');
     } catch (error) {
       await machine.kill();
-      await this.#end;
+      await this.#exitRecorded;
       const why = error instanceof Error ? error.message : String(error);
       throw new Refusal(
         500,
@@ -232,7 +235,7 @@ export class Node {
     }
   }
 
-  /** Connects its network cards, except to the networks that it is cut from. */
+  /** Plugs the machine's interfaces into their switches, except for networks from which the node is disconnected. */
   async #plugAll(machine: Machine): Promise<void> {
     for (const [index, { network }] of this.description.interfaces.entries()) {
       const isCut = this.description.cut.includes(network);
@@ -244,20 +247,20 @@ export class Node {
   #follow(machine: Machine): void {
     this.#machine = machine;
     this.#isPaused = false;
-    this.#end = machine.ended.then(() => this.#recordEnd(Date.now()));
+    this.#exitRecorded = machine.ended.then(() => this.#recordExit(Date.now()));
   }
 
-  async #recordEnd(at: number): Promise<void> {
+  async #recordExit(at: number): Promise<void> {
     const text = await readFile(`${this.folder}/${machineFiles.end}`, 'utf8').catch(() => '');
     const exitCode = /^\d+\s*$/.test(text) ? Number(text) : killedCode;
     await this.#store({ finished: new Date(at).toISOString(), exitCode });
     this.#machine = null;
     this.#isPaused = false;
-    this.#send('die', { exitCode: String(exitCode) });
+    this.#emitEvent('die', { exitCode: String(exitCode) });
   }
 
-  /** When a machine ended that nobody followed: milliseconds since 1970. */
-  async #lastSign(): Promise<number> {
+  /** Estimates when an unobserved machine exited, from the time at which its disk was last written. */
+  async #estimateExitedAt(): Promise<number> {
     return (await stat(await topLayer(`${this.folder}/root`))).mtimeMs;
   }
 
@@ -277,7 +280,7 @@ export class Node {
     return { folder: this.folder, id: this.id, node, cards: interfaces.length, key: this.deps.keys.private };
   }
 
-  #send(action: string, more: Readonly<Record<string, string>> = {}): void {
+  #emitEvent(action: string, more: Readonly<Record<string, string>> = {}): void {
     const { id, name, labels } = this.description;
     this.deps.events.send({ type: 'container', action, id, attributes: { ...labels, name, ...more } });
   }

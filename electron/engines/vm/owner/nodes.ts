@@ -16,17 +16,20 @@ const folder = 'nodes';
 export interface NodesDeps extends NodeDeps {
   readonly volumes: Volumes;
   readonly saved: SavedNodes;
-  /** Absolute path of the kit for new nodes. */
+  /** The absolute path of the boot kit (kernel and agent) for new nodes. */
   readonly kit: string;
-  /** Absolute path of the folder with the disk of an image. */
+  /** Returns the absolute path of the folder with an image's disk. */
   readonly imageFolder: (tag: string) => string;
 }
 
-/** All nodes, running or not. */
+/**
+ * The registry of all virtual machine nodes in the owner process, running or not. It creates and removes them, and
+ * loads them from disk at startup.
+ */
 export class Nodes {
   readonly #all = new Map<string, Node>();
-  /** Nodes that are being created, by name; null until their description is known. */
-  readonly #coming = new Map<string, StoredNode | null>();
+  /** The nodes that are being created, by name. The value is null until the node's description is known. */
+  readonly #beingCreated = new Map<string, StoredNode | null>();
 
   constructor(private readonly deps: NodesDeps) {}
 
@@ -44,29 +47,29 @@ export class Nodes {
     return [...this.#all.values()];
   }
 
-  /** @param name id or name @throws Refusal 404 */
+  /** Returns a node. @param name its id or name @throws ApiError 404 */
   need(name: string): Node {
-    const found = this.#all.get(name) ?? this.all.find(({ stored }) => stored.name === name);
-    if (found === undefined) throw new Refusal(404, `No such container: ${name}`);
-    return found;
+    const node = this.#all.get(name) ?? this.all.find(({ stored }) => stored.name === name);
+    if (node === undefined) throw new Refusal(404, `No such container: ${name}`);
+    return node;
   }
 
   async create(name: string, body: NodeBody): Promise<Node> {
     const { events, networks } = this.deps;
-    if (this.#coming.has(name) || this.all.some(({ stored }) => stored.name === name))
+    if (this.#beingCreated.has(name) || this.all.some(({ stored }) => stored.name === name))
       throw new Refusal(409, `Conflict. The container name "/${name}" is already in use.`);
-    const cables = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
-    for (const [network] of cables) networks.need(network);
-    this.#coming.set(name, null);
+    const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
+    for (const [network] of endpoints) networks.need(network);
+    this.#beingCreated.set(name, null);
     try {
-      const stored = await this.#make(name, body);
+      const stored = await this.#createFolder(name, body);
       const node = new Node(this.deps, stored);
       this.#all.set(stored.id, node);
-      for (const [network, { IPAMConfig }] of cables) await node.connect(network, IPAMConfig?.IPv4Address ?? '');
+      for (const [network, { IPAMConfig }] of endpoints) await node.connect(network, IPAMConfig?.IPv4Address ?? '');
       events.send({ type: 'container', action: 'create', id: stored.id, attributes: { ...stored.labels, name } });
       return node;
     } finally {
-      this.#coming.delete(name);
+      this.#beingCreated.delete(name);
     }
   }
 
@@ -76,44 +79,53 @@ export class Nodes {
     this.#all.delete(node.id);
   }
 
-  /** Nodes of a lab that have never started, also those that are being created. */
-  #waitingIn(lab: string | undefined): readonly StoredNode[] {
+  /** Lists the nodes of a lab that have never started, including those that are being created. */
+  #listUnstarted(lab: string | undefined): readonly StoredNode[] {
     const created = this.all.flatMap(({ status, stored }) => (status === 'created' ? stored : []));
-    const coming = [...this.#coming.values()].filter((stored) => stored !== null);
-    return [...created, ...coming].filter(({ labels }) => labels[label.lab] === lab);
+    const beingCreated = [...this.#beingCreated.values()].filter((stored) => stored !== null);
+    return [...created, ...beingCreated].filter(({ labels }) => labels[label.lab] === lab);
   }
 
-  /** Creates the folder of a node. It only appears when it is complete. */
-  async #make(name: string, body: NodeBody): Promise<StoredNode> {
+  /**
+   * Creates the folder of a node with its disks, from an image or a saved node. The folder appears only when it is
+   * complete.
+   */
+  async #createFolder(name: string, body: NodeBody): Promise<StoredNode> {
     const { volumes, saved, kit, imageFolder, accelerator } = this.deps;
-    const from = saved.find(body.Image);
+    const restoreSource = saved.find(body.Image);
     const image = imageFolder(body.Image);
-    const config = from === null ? await readJson<ImageConfig>(`${image}/config.json`) : null;
-    if (from === null && config === null) throw new Refusal(404, `No such image: ${body.Image}`);
+    const config = restoreSource === null ? await readJson<ImageConfig>(`${image}/config.json`) : null;
+    if (restoreSource === null && config === null) throw new Refusal(404, `No such image: ${body.Image}`);
     const stored =
-      from === null
+      restoreSource === null
         ? newNode(name, body, { config: config ?? {}, hardware: await newHardware(await accelerator()) })
-        : newNode(name, body, { saved: from.saved.node, labels: from.saved.labels });
-    this.#coming.set(name, stored);
-    await refuseTooLarge(this.#waitingIn(stored.labels[label.lab]), this.all, await accelerator());
-    const next = `${folder}/${stored.id}.next`;
+        : newNode(name, body, { saved: restoreSource.saved.node, labels: restoreSource.saved.labels });
+    this.#beingCreated.set(name, stored);
+    await refuseTooLarge(this.#listUnstarted(stored.labels[label.lab]), this.all, await accelerator());
+    const buildFolder = `${folder}/${stored.id}.next`;
     try {
-      await mkdir(next, { mode: 0o700 });
-      await shareFiles(from === null ? kit : `${from.folder}/${savedFiles.kit}`, `${next}/kit`);
-      if (from === null) await diskFrom(`${image}/disk.qcow2`, `${next}/root`);
-      else await diskFromSaved(`${from.folder}/${savedFiles.root}`, `${next}/root`);
+      await mkdir(buildFolder, { mode: 0o700 });
+      await shareFiles(
+        restoreSource === null ? kit : `${restoreSource.folder}/${savedFiles.kit}`,
+        `${buildFolder}/kit`,
+      );
+      if (restoreSource === null) await diskFrom(`${image}/disk.qcow2`, `${buildFolder}/root`);
+      else await diskFromSaved(`${restoreSource.folder}/${savedFiles.root}`, `${buildFolder}/root`);
       for (const [index, volume] of stored.volumes.entries())
         await volumes.disk(
           volume.name,
-          from === null ? { empty: `${kit}/empty.qcow2` } : { saved: `${from.folder}/${savedFiles.volume(index)}` },
+          restoreSource === null
+            ? { empty: `${kit}/empty.qcow2` }
+            : { saved: `${restoreSource.folder}/${savedFiles.volume(index)}` },
         );
-      const memory = `${from?.folder}/${savedFiles.memory}`;
-      if (from !== null && (await exists(memory))) await share(memory, `${next}/${machineFiles.memory}`);
-      await writeJson(`${next}/node.json`, stored);
-      await rename(next, `${folder}/${stored.id}`);
+      const memory = `${restoreSource?.folder}/${savedFiles.memory}`;
+      if (restoreSource !== null && (await exists(memory)))
+        await share(memory, `${buildFolder}/${machineFiles.memory}`);
+      await writeJson(`${buildFolder}/node.json`, stored);
+      await rename(buildFolder, `${folder}/${stored.id}`);
       return stored;
     } catch (error) {
-      await rm(next, { recursive: true, force: true });
+      await rm(buildFolder, { recursive: true, force: true });
       throw error;
     }
   }

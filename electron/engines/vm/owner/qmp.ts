@@ -11,22 +11,25 @@ interface Message {
   readonly event?: string;
 }
 
-interface Waiting {
+interface PendingCommand {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: Error) => void;
 }
 
-/** Milliseconds for an answer. Commands only begin long work, such as saving the memory. */
-const answerTimeout = 30_000;
+/**
+ * The timeout for a response. It can be short, because commands only start long work such as saving memory, and do not
+ * wait for it.
+ */
+const responseTimeoutMs = 30_000;
 
 /**
- * The control connection of a machine: QMP, a line of JSON for each message (qemu.org, "QEMU Machine Protocol
- * Specification").
+ * The control connection to a QEMU process. It speaks QMP, with one line of JSON per message (qemu.org, "QEMU Machine
+ * Protocol Specification").
  */
 export class Qmp {
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingCommand>();
   #lastId = 0;
-  /** Resolves when the connection has ended, which it does with the machine. */
+  /** Resolves when the connection has closed, which happens when QEMU exits. */
   readonly ended: Promise<void>;
 
   private constructor(private readonly socket: Socket) {
@@ -35,39 +38,40 @@ export class Qmp {
       for (const { reject } of this.#waiting.values()) reject(new Error('The machine has ended.'));
       this.#waiting.clear();
     });
-    createInterface({ input: socket }).on('line', (line) => this.#take(JSON.parse(line) as Message));
+    createInterface({ input: socket }).on('line', (line) => this.#handleMessage(JSON.parse(line) as Message));
   }
 
-  /** Connects to a machine that may have started just now. @param runs whether it still runs */
-  static async open(path: string, runs: () => Promise<boolean>): Promise<Qmp> {
-    const socket = await connected(path, runs);
+  /** Connects to a machine that may have only just started. @param isRunning checks whether it still runs */
+  static async open(path: string, isRunning: () => Promise<boolean>): Promise<Qmp> {
+    const socket = await connected(path, isRunning);
     const qmp = new Qmp(socket);
     await qmp.run('qmp_capabilities');
     return qmp;
   }
 
-  async run<T>(execute: string, words: object = {}): Promise<T> {
+  async run<T>(execute: string, args: object = {}): Promise<T> {
     if (this.socket.destroyed) throw new Error('The machine has ended.');
     const id = ++this.#lastId;
-    const answer = new Promise<unknown>((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
-    this.socket.write(`${JSON.stringify({ execute, arguments: words, id })}\n`);
-    const late = () => new Error(`The machine did not respond to ${execute} within ${answerTimeout / 1000} s.`);
+    const response = new Promise<unknown>((resolve, reject) => this.#waiting.set(id, { resolve, reject }));
+    this.socket.write(`${JSON.stringify({ execute, arguments: args, id })}\n`);
+    const createTimeoutError = () =>
+      new Error(`The machine did not respond to ${execute} within ${responseTimeoutMs / 1000} s.`);
     try {
-      return (await withTimeout(answer, answerTimeout, late, { ref: false })) as T;
+      return (await withTimeout(response, responseTimeoutMs, createTimeoutError, { ref: false })) as T;
     } finally {
       this.#waiting.delete(id);
     }
   }
 
-  #take({ id, error, return: value }: Message): void {
+  #handleMessage({ id, error, return: value }: Message): void {
     const waiting = this.#waiting.get(id ?? 0);
     if (error === undefined) waiting?.resolve(value);
     else waiting?.reject(new Error(error.desc));
   }
 }
 
-/** QEMU creates its sockets shortly after it has started. */
-export async function connected(path: string, runs: () => Promise<boolean>): Promise<Socket> {
+/** Connects to a socket of QEMU, retrying while QEMU runs, since it creates its sockets shortly after starting. */
+export async function connected(path: string, isRunning: () => Promise<boolean>): Promise<Socket> {
   for (;;) {
     const socket = connect(path);
     const opened = await once(socket, 'connect').then(
@@ -75,7 +79,7 @@ export async function connected(path: string, runs: () => Promise<boolean>): Pro
       () => false,
     );
     if (opened) return socket;
-    if (!(await runs())) throw new Error('The machine has ended.');
+    if (!(await isRunning())) throw new Error('The machine has ended.');
     await setTimeout(20);
   }
 }

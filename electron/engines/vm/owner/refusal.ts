@@ -1,4 +1,7 @@
-/** A response with an error status. `docker/errors.ts` translates status and message to a LabError. */
+/**
+ * An error response of the Docker-compatible API for virtual machines. On the client side, `docker/errors.ts`
+ * translates its status and message into a LabError.
+ */
 export class Refusal extends Error {
   constructor(
     readonly status: 400 | 403 | 404 | 409 | 500 | 501,

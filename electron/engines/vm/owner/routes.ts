@@ -27,17 +27,20 @@ export interface Parts {
   /** Tags of the container images that have a disk. */
   readonly imageTags: () => Promise<readonly string[]>;
   readonly version: OwnerVersion;
-  /** Ends this process. The machines keep running. */
+  /** Exits this process. The machines keep running. */
   readonly quit: () => void;
 }
 
-/** The newest version that `docker/*.ts` are written for. */
+/** The newest API version that the client in `docker/*.ts` is written for. */
 const apiVersion = '1.41';
 
-/** When a container has never started or ended, the API has this time. */
-const never = '0001-01-01T00:00:00Z';
+/** The time that the API reports for a container that has never started or exited. */
+const zeroTime = '0001-01-01T00:00:00Z';
 
-/** The calls of the Docker API that `docker/*.ts` use, for nodes that are virtual machines. */
+/**
+ * Builds the routes of the owner process: the subset of the Docker API that `docker/*.ts` uses, implemented for virtual
+ * machines.
+ */
 export function routesOf({
   commands,
   events,
@@ -52,7 +55,7 @@ export function routesOf({
 }: Parts): Routes {
   const node = ({ id = '' }: Call['parameters']) => nodes.need(id);
   return {
-    // The `docker` command asks for the version of the API first.
+    // The Docker CLI requests the API version first.
     'GET /_ping': ({ response }) => void response.setHeader('api-version', apiVersion),
     'GET /events': ({ response }) => events.follow(response),
     'GET /info': () => ({ NCPU: cpus().length, MemTotal: totalmem(), BuiltAt: version.builtAt, Build: version.build }),
@@ -60,7 +63,7 @@ export function routesOf({
 
     'GET /containers/json': ({ query }) =>
       nodes.all
-        .filter(({ stored }) => matches(stored.labels, query))
+        .filter(({ stored }) => matchesLabelFilter(stored.labels, query))
         .map(({ stored: { id, name, image, labels }, status }) => ({
           Id: id,
           Names: [`/${name}`],
@@ -72,14 +75,14 @@ export function routesOf({
     'POST /containers/create': async ({ query, body }) => ({
       Id: (await nodes.create(query.get('name') ?? '', body<NodeBody>())).id,
     }),
-    'GET /containers/:id/json': ({ parameters }) => nodeAnswer(node(parameters)),
+    'GET /containers/:id/json': ({ parameters }) => describeContainer(node(parameters)),
     'POST /containers/:id/start': ({ parameters }) => node(parameters).start(),
     'POST /containers/:id/stop': ({ parameters, query }) => node(parameters).stop(Number(query.get('t') ?? 10)),
     'POST /containers/:id/kill': ({ parameters }) => node(parameters).kill(),
     'POST /containers/:id/pause': ({ parameters }) => node(parameters).pause(),
     'POST /containers/:id/unpause': ({ parameters }) => node(parameters).unpause(),
     'DELETE /containers/:id': ({ parameters: { id = '' } }) => nodes.remove(id),
-    'GET /containers/:id/stats': ({ parameters }) => statsOf(node(parameters).machine),
+    'GET /containers/:id/stats': ({ parameters }) => readStats(node(parameters).machine),
     'PUT /containers/:id/archive': ({ parameters, query, content }) =>
       files.write(node(parameters), query.get('path') ?? '/', content),
     'GET /containers/:id/archive': ({ parameters, query, response }) =>
@@ -89,7 +92,7 @@ export function routesOf({
     'POST /exec/:id/resize': ({ parameters: { id = '' }, query }) =>
       commands.resize(id, Number(query.get('h')), Number(query.get('w'))),
 
-    'GET /networks': ({ query }) => networks.list().filter(({ Labels: labels }) => matches(labels, query)),
+    'GET /networks': ({ query }) => networks.list().filter(({ Labels: labels }) => matchesLabelFilter(labels, query)),
     'POST /networks/create': ({ body }) => networks.create(body<NetworkBody>()),
     'DELETE /networks/:id': ({ parameters: { id = '' } }) => networks.remove(id),
     'POST /networks/:id/connect': ({ parameters: { id = '' }, body }) => {
@@ -99,27 +102,29 @@ export function routesOf({
     'POST /networks/:id/disconnect': ({ parameters: { id = '' }, body }) =>
       nodes.need(body<ConnectBody>().Container).disconnect(id),
 
-    // Not part of Docker's API.
+    // The next two routes are extensions of Docker's API.
     'GET /networks/:id/frames': ({ parameters: { id = '' }, query, response }) =>
       wiretap(networks.need(id).switch, query.get('node') ?? '', response),
     'POST /networks/:id/links': ({ parameters: { id = '' }, body }) => networks.setLinks(id, body()),
 
-    'GET /volumes': ({ query }) => ({ Volumes: volumes.list().filter(({ Labels: labels }) => matches(labels, query)) }),
+    'GET /volumes': ({ query }) => ({
+      Volumes: volumes.list().filter(({ Labels: labels }) => matchesLabelFilter(labels, query)),
+    }),
     'POST /volumes/create': ({ body }) => volumes.create(body()),
     'GET /volumes/:id': ({ parameters: { id = '' } }) => volumes.get(id),
     'DELETE /volumes/:id': ({ parameters: { id = '' } }) => volumes.remove(id),
 
     'POST /commit': async ({ query }) => {
-      const own = nodes.need(query.get('container') ?? '');
+      const sourceNode = nodes.need(query.get('container') ?? '');
       const tag = `${query.get('repo')}:${query.get('tag')}`;
       const changes = [...(query.get('changes') ?? '').matchAll(/^LABEL ([^=\s]+)="(.*)"$/gm)];
       const labels = Object.fromEntries(changes.map(([, name = '', value = '']) => [name, value]));
-      const id = await saved.save({ tag, labels, node: own.stored }, (folder) => saveNode(own, folder));
+      const id = await saved.save({ tag, labels, node: sourceNode.stored }, (folder) => saveNode(sourceNode, folder));
       return { Id: id };
     },
     'GET /images/json': async ({ query }) => {
       const disks = (await imageTags()).map((tag) => ({ Id: tag, RepoTags: [tag], Labels: {} }));
-      return [...disks, ...saved.list()].filter(({ Labels: labels }) => matches(labels, query));
+      return [...disks, ...saved.list()].filter(({ Labels: labels }) => matchesLabelFilter(labels, query));
     },
     'GET /images/*id/json': ({ parameters: { id = '' } }) => saved.get(id),
     'GET /images/*id/history': ({ parameters: { id = '' } }) => saved.history(id),
@@ -133,18 +138,18 @@ interface ConnectBody {
 }
 
 /**
- * Whether labels have all of the filter: `{"label":["name=value","name"]}`, or as the `docker` command writes it,
- * `{"label":{"name":true}}`.
+ * Checks whether labels satisfy a request's label filter: `{"label":["name=value","name"]}`, or as the Docker CLI
+ * writes it, `{"label":{"name":true}}`.
  */
-function matches(labels: Readonly<Record<string, string>>, query: URLSearchParams): boolean {
-  const { label: wanted = [] } = JSON.parse(query.get('filters') || '{}') as { readonly label?: object };
-  return (Array.isArray(wanted) ? (wanted as readonly string[]) : Object.keys(wanted)).every((words) => {
-    const at = words.indexOf('=');
-    return at === -1 ? labels[words] !== undefined : labels[words.slice(0, at)] === words.slice(at + 1);
+function matchesLabelFilter(labels: Readonly<Record<string, string>>, query: URLSearchParams): boolean {
+  const { label: filters = [] } = JSON.parse(query.get('filters') || '{}') as { readonly label?: object };
+  return (Array.isArray(filters) ? (filters as readonly string[]) : Object.keys(filters)).every((filter) => {
+    const at = filter.indexOf('=');
+    return at === -1 ? labels[filter] !== undefined : labels[filter.slice(0, at)] === filter.slice(at + 1);
   });
 }
 
-async function statsOf(machine: Machine | null): Promise<object> {
+async function readStats(machine: Machine | null): Promise<object> {
   const usage = machine === null ? null : usageOf(machine.pid);
   if (machine === null || usage === null) throw new Refusal(409, 'The container is not running');
   return {
@@ -154,8 +159,8 @@ async function statsOf(machine: Machine | null): Promise<object> {
   };
 }
 
-/** A node as `GET /containers/{id}/json` describes it, as far as `docker/*.ts` read it. */
-function nodeAnswer({ stored, status }: Node): object {
+/** Describes a node in the format of `GET /containers/{id}/json`, with the fields that `docker/*.ts` reads. */
+function describeContainer({ stored, status }: Node): object {
   const networks = stored.interfaces.filter(({ network }) => !stored.cut.includes(network));
   return {
     Id: stored.id,
@@ -166,8 +171,8 @@ function nodeAnswer({ stored, status }: Node): object {
       Running: status === 'running' || status === 'paused',
       Paused: status === 'paused',
       ExitCode: stored.exitCode ?? 0,
-      StartedAt: stored.started ?? never,
-      FinishedAt: stored.finished ?? never,
+      StartedAt: stored.started ?? zeroTime,
+      FinishedAt: stored.finished ?? zeroTime,
     },
     Config: { Image: stored.image, Labels: stored.labels },
     HostConfig: { Memory: stored.memoryMiB * 1024 * 1024 },

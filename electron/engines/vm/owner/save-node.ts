@@ -11,16 +11,16 @@ import { savedFiles } from './saved-nodes.ts';
 import { volumeDisk } from './volumes.ts';
 
 interface SavedDisk {
-  /** As its machine knows it. */
+  /** The name by which QEMU knows the disk. */
   readonly name: string;
   readonly folder: string;
-  /** The folder that gets its layers. */
+  /** The folder that receives the disk's layers. */
   readonly to: string;
 }
 
 /**
- * Saves the disks of a node, and its memory if it runs. It stands still meanwhile. Nothing is copied except the memory:
- * the layers that the disks have so far are not written any more.
+ * Saves the disks of a virtual machine node and, if it runs, its memory, pausing it meanwhile. Only the memory is
+ * copied: the existing disk layers are hard-linked, and the node continues on new layers.
  */
 export function saveNode(node: Node, to: string): Promise<void> {
   return node.inTurn(async () => {
@@ -37,9 +37,9 @@ export function saveNode(node: Node, to: string): Promise<void> {
       await shareFiles(disk.folder, disk.to);
       await addLayer(disk.folder);
     }
-    // It was restored and has not run since.
-    const earlier = `${node.folder}/${machineFiles.memory}`;
-    if (await exists(earlier)) await share(earlier, memory);
+    // A node that was restored and has not run since still has its saved memory.
+    const restoredMemory = `${node.folder}/${machineFiles.memory}`;
+    if (await exists(restoredMemory)) await share(restoredMemory, memory);
   });
 }
 
@@ -50,7 +50,7 @@ async function saveRunning(
   memory: string,
 ): Promise<void> {
   const { running, status } = await qmp.run<{ readonly running: boolean; readonly status: string }>('query-status');
-  // QEMU saves the memory only once while a machine stands still.
+  // QEMU saves memory only once per pause, so a machine that was already saved has to run briefly first.
   if (status === 'postmigrate') await qmp.run('cont');
   if (running || status === 'postmigrate') await qmp.run('stop');
   try {
@@ -62,7 +62,7 @@ async function saveRunning(
   if (running) await agent.wake();
 }
 
-/** Lets the machine write to new layers, all from the same moment. */
+/** Switches all disks of the machine to new layers, in one atomic transaction. */
 async function saveDisks(qmp: Qmp, folder: string, disks: readonly SavedDisk[]): Promise<void> {
   const blocks =
     await qmp.run<readonly { readonly qdev?: string; readonly inserted?: { readonly 'node-name': string } }[]>(

@@ -7,8 +7,9 @@ import { Refusal } from './refusal.ts';
 import type { StoredNode } from './stored-node.ts';
 
 const folder = 'saved';
-const folderOf = (tag: string) => `${folder}/${encodeURIComponent(tag)}`;
+const getFolder = (tag: string) => `${folder}/${encodeURIComponent(tag)}`;
 
+/** The metadata of a virtual machine's snapshot, stored as `saved.json` in its folder. */
 export interface SavedNode {
   readonly version: 1;
   readonly id: string;
@@ -18,7 +19,7 @@ export interface SavedNode {
   readonly node: StoredNode;
 }
 
-/** The parts of a saved node, in its folder. */
+/** The names of the parts of a saved node in its folder. */
 export const savedFiles = {
   root: 'root',
   kit: 'kit',
@@ -26,41 +27,41 @@ export const savedFiles = {
   volume: (index: number) => `volume${index}`,
 } as const;
 
-/** Nodes saved by `POST /commit`. The API lists them as images. */
+/** Stores the snapshots of virtual machines that `POST /commit` creates. The Docker API lists them as images. */
 export class SavedNodes {
-  readonly #all = new Map<string, SavedNode>();
+  readonly #byTag = new Map<string, SavedNode>();
 
   async open(): Promise<void> {
     await mkdir(folder, { recursive: true });
     for (const name of await readdir(folder)) {
       const saved = await readJson<SavedNode>(`${folder}/${name}/saved.json`);
       if (saved === null || name.endsWith('.next')) await removeUnfinished(`${folder}/${name}`);
-      else this.#all.set(saved.tag, saved);
+      else this.#byTag.set(saved.tag, saved);
     }
   }
 
   get count(): number {
-    return this.#all.size;
+    return this.#byTag.size;
   }
 
   find(tag: string): { readonly saved: SavedNode; readonly folder: string } | null {
-    const saved = this.#all.get(tag) ?? [...this.#all.values()].find(({ id }) => id === tag);
-    return saved === undefined ? null : { saved, folder: folderOf(saved.tag) };
+    const saved = this.#byTag.get(tag) ?? [...this.#byTag.values()].find(({ id }) => id === tag);
+    return saved === undefined ? null : { saved, folder: getFolder(saved.tag) };
   }
 
-  /** Saves a node. @param fill writes its disks and its memory to a folder */
+  /** Saves a node, and returns the id of the image. @param fill writes the node's disks and memory into a folder */
   async save(
     { tag, labels, node }: Pick<SavedNode, 'tag' | 'labels' | 'node'>,
     fill: (folder: string) => Promise<void>,
   ): Promise<string> {
-    const next = `${folderOf(tag)}.next`;
+    const next = `${getFolder(tag)}.next`;
     await mkdir(next);
     try {
       await fill(next);
       const saved: SavedNode = { version: 1, id: `sha256:${randomUUID()}`, tag, labels, node };
       await writeJson(`${next}/saved.json`, saved);
-      await rename(next, folderOf(tag));
-      this.#all.set(tag, saved);
+      await rename(next, getFolder(tag));
+      this.#byTag.set(tag, saved);
       return saved.id;
     } catch (error) {
       await rm(next, { recursive: true, force: true });
@@ -69,30 +70,33 @@ export class SavedNodes {
   }
 
   list(): readonly Listed[] {
-    return [...this.#all.values()].map(({ id, tag, labels }) => ({ Id: id, RepoTags: [tag], Labels: labels }));
+    return [...this.#byTag.values()].map(({ id, tag, labels }) => ({ Id: id, RepoTags: [tag], Labels: labels }));
   }
 
   get(tag: string): object {
-    const { id, labels } = this.#need(tag).saved;
+    const { id, labels } = this.#require(tag).saved;
     return { Id: id, RepoTags: [tag], Config: { Labels: labels } };
   }
 
-  /** The API reports the size of a saved node as that of its last layer. */
+  /**
+   * Returns an image history with one layer, whose size is that of the top disk layers plus the memory. The client
+   * reads a snapshot's size from it.
+   */
   async history(tag: string): Promise<readonly object[]> {
-    const { folder: own, saved } = this.#need(tag);
+    const { folder: savedFolder, saved } = this.#require(tag);
     const disks = [savedFiles.root, ...saved.node.volumes.map((_, index) => savedFiles.volume(index))];
-    const sizes = await Promise.all(disks.map((disk) => topLayerBytes(`${own}/${disk}`)));
-    const memory = await stat(`${own}/${savedFiles.memory}`).catch(() => null);
+    const sizes = await Promise.all(disks.map((disk) => topLayerBytes(`${savedFolder}/${disk}`)));
+    const memory = await stat(`${savedFolder}/${savedFiles.memory}`).catch(() => null);
     return [{ Size: sizes.reduce((sum, size) => sum + size, memory?.size ?? 0) }];
   }
 
   async remove(tag: string): Promise<void> {
-    const { saved, folder: own } = this.#need(tag);
-    this.#all.delete(saved.tag);
-    await rm(own, { recursive: true });
+    const { saved, folder: savedFolder } = this.#require(tag);
+    this.#byTag.delete(saved.tag);
+    await rm(savedFolder, { recursive: true });
   }
 
-  #need(tag: string): { readonly saved: SavedNode; readonly folder: string } {
+  #require(tag: string): { readonly saved: SavedNode; readonly folder: string } {
     const found = this.find(tag);
     if (found === null) throw new Refusal(404, `No such image: ${tag}`);
     return found;

@@ -7,33 +7,34 @@ import type { Machine } from './machine.ts';
 import type { Node } from './node.ts';
 import { volumeDisk } from './volumes.ts';
 
-/** Milliseconds that the machine waits for the next access. */
-const linger = 1500;
+/** How long the helper machine waits for another access before it is stopped. */
+const idleTimeoutMs = 1500;
 
 /**
- * Access to the files of nodes that do not run, as `docker cp` has. Their disks need a Linux kernel to be read, so a
- * machine starts that runs the agent, but not the node's first program.
+ * Gives access to the files of stopped virtual machines, as `docker cp` does for containers. Only a Linux kernel can
+ * read their disks, so a helper machine is booted that runs the agent but not the node's main program.
  */
 export class StoppedFiles {
-  readonly #visits = new Map<string, Visit>();
+  readonly #sessions = new Map<string, HelperSession>();
 
   /**
-   * @param writes whether files will change. Saved memory would then no longer fit, so the node boots at the next
-   *   start.
+   * Runs `act` with the agent of a helper machine.
+   * @param writes whether files will change. Saved memory would then no longer match the disk, so it is discarded and
+   *   the node boots at its next start
    */
   async use<T>(node: Node, writes: boolean, act: (agent: Agent) => Promise<T>): Promise<T> {
     const key = `${node.id} ${writes}`;
-    const visit = this.#visits.get(key) ?? new Visit(node, writes, () => this.#visits.delete(key));
-    this.#visits.set(key, visit);
-    return visit.use(act);
+    const session = this.#sessions.get(key) ?? new HelperSession(node, writes, () => this.#sessions.delete(key));
+    this.#sessions.set(key, session);
+    return session.use(act);
   }
 }
 
-/** A machine for some accesses in a row. Nothing else happens to the node meanwhile. */
-class Visit {
+/** A helper machine that serves several accesses in a row. It holds the node's mutex meanwhile. */
+class HelperSession {
   readonly #machine: Promise<Machine>;
   #users = 0;
-  #leave: () => void = () => undefined;
+  #release: () => void = () => undefined;
 
   /** @param onEnd called when it accepts no more accesses */
   constructor(
@@ -41,13 +42,13 @@ class Visit {
     writes: boolean,
     private readonly onEnd: () => void,
   ) {
-    const over = new Promise<void>((resolve) => (this.#leave = resolve));
+    const released = new Promise<void>((resolve) => (this.#release = resolve));
     this.#machine = new Promise((resolve, reject) => {
-      const visit = async () => {
+      const runSession = async () => {
         try {
-          const machine = await begin(node, writes);
+          const machine = await launchHelper(node, writes);
           resolve(machine);
-          await over;
+          await released;
           if (writes) await machine.agent.run(['sync']);
           await machine.kill();
         } catch (error) {
@@ -57,7 +58,7 @@ class Visit {
           await rm(copiesFolder(node), { recursive: true, force: true });
         }
       };
-      void node.inTurn(visit);
+      void node.inTurn(runSession);
     });
   }
 
@@ -70,26 +71,26 @@ class Visit {
       setTimeout(() => {
         if (this.#users > 0) return;
         this.onEnd();
-        this.#leave();
-      }, linger);
+        this.#release();
+      }, idleTimeoutMs);
     }
   }
 }
 
-async function begin(node: Node, writes: boolean): Promise<Machine> {
+async function launchHelper(node: Node, writes: boolean): Promise<Machine> {
   const memory = `${node.folder}/${machineFiles.memory}`;
-  const boots = { withCommand: false, resumes: false };
+  const launchOptions = { withCommand: false, resumes: false };
   if (writes) await rm(memory, { force: true });
-  if (!(await exists(memory))) return node.launch(boots);
-  // The disks must stay as the saved memory knows them.
-  const own = [`${node.folder}/root`, ...node.stored.volumes.map(({ name }) => volumeDisk(name))];
-  const copies = own.map(async (disk, index) => {
+  if (!(await exists(memory))) return node.launch(launchOptions);
+  // Work on copies, because the disks must stay consistent with the saved memory.
+  const disks = [`${node.folder}/root`, ...node.stored.volumes.map(({ name }) => volumeDisk(name))];
+  const copies = disks.map(async (disk, index) => {
     const copy = `${copiesFolder(node)}/${index}`;
     await diskFromSaved(disk, copy);
     return topLayer(copy);
   });
   const [root = '', ...volumes] = await Promise.all(copies);
-  return node.launch(boots, { root, volumes });
+  return node.launch(launchOptions, { root, volumes });
 }
 
 const copiesFolder = (node: Node) => `${node.folder}/copies`;

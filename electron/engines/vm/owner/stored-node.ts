@@ -2,10 +2,12 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Accelerator } from '../accelerator.ts';
 
-/** What is stored about a node, in `node.json` of its folder. It is written before anything of the node starts. */
+/**
+ * The description of a virtual machine node, stored as `node.json` in its folder. It is written before the node starts.
+ */
 export interface StoredNode {
   readonly version: 1;
-  /** A UUID. The command line of its machine has it. */
+  /** A UUID, which also appears in the QEMU command line. */
   readonly id: string;
   readonly name: string;
   readonly hostname: string;
@@ -15,23 +17,23 @@ export interface StoredNode {
   readonly created: string;
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** `NAME=VALUE`, of the image and of the node. */
+  /** The environment of the image and of the node, as `NAME=VALUE`. */
   readonly environment: readonly string[];
   readonly directory: string;
-  /** The first program with its arguments. */
+  /** The main program with its arguments. */
   readonly command: readonly string[];
   readonly memoryMiB: number;
-  /** In the order of the interfaces. The CIDR of the address has the length of the network's prefix. */
+  /** The network interfaces in order. `cidr` is the node's address with the network's prefix length. */
   readonly interfaces: readonly { readonly network: string; readonly cidr: string; readonly mac: string }[];
-  /** Networks that it is disconnected from. */
+  /** The networks from which the node is disconnected. */
   readonly cut: readonly string[];
   readonly volumes: readonly { readonly name: string; readonly path: string }[];
   /** ISO 8601; null if it never ran. */
   readonly started: string | null;
   readonly finished: string | null;
-  /** Null if it never ended, or runs. */
+  /** The last exit code; null if the node is running or has never run. */
   readonly exitCode: number | null;
-  /** Model of the machine, which stays the same so that saved memory fits. */
+  /** The virtual hardware, which stays fixed so that saved memory can be loaded. */
   readonly hardware: Hardware;
 }
 
@@ -39,13 +41,16 @@ export interface Hardware {
   /** E.g. `pc-q35-7.2`. */
   readonly machine: string;
   readonly cpu: string;
-  /** With a timer chip (HPET) and a minimal firmware, which start faster. */
+  /** Uses an HPET timer and a minimal firmware, which boot faster. */
   readonly quickStart?: true;
   /** Gives free memory back to the host, so that snapshots do not contain it. */
   readonly returnsMemory?: true;
 }
 
-/** The newest model that this QEMU has. Its versions keep all names of earlier ones. */
+/**
+ * Chooses the hardware for a new node, pinned to the newest q35 machine type of this QEMU. Later QEMU versions keep
+ * supporting earlier types.
+ */
 export async function newHardware({ cpu }: Accelerator): Promise<Hardware> {
   const { stdout } = await promisify(execFile)('qemu-system-x86_64', ['-machine', 'help']);
   // E.g. `q35                  Standard PC (Q35 + ICH9, 2009) (alias of pc-q35-7.2)`.

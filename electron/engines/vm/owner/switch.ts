@@ -2,42 +2,42 @@ import type { Socket } from 'node:net';
 import type { LinkState } from '../../../../shared/model/link.ts';
 import { BadLinks } from './bad-links.ts';
 
-/** Bytes that wait for a slow receiver. It loses frames beyond that, as on any switch. */
-const queueLimit = 4 * 1024 * 1024;
-/** Bytes of an Ethernet address. A frame begins with those of the destination and the source. */
-const addressLength = 6;
-/** QEMU sends the length of a frame before it (`-netdev stream`). */
-const headLength = 4;
+/** How much is queued for a slow receiver. Further frames are dropped, as on any switch. */
+const maxQueuedBytes = 4 * 1024 * 1024;
+/** The size of a MAC address. A frame begins with the destination's and the source's. */
+const macBytes = 6;
+/** The size of the length prefix that QEMU sends before each frame (`-netdev stream`). */
+const lengthPrefixBytes = 4;
 
-/** The cable from a network card of a machine to a switch. */
+/** The connection between a network interface of a virtual machine and a switch. */
 export class Port {
   #switch: Switch | null = null;
 
   /**
-   * @param node short name of the node that it belongs to
+   * @param node the short name of the node that it belongs to
    * @param socket the connection to QEMU
    */
   constructor(
     readonly node: string,
     private readonly socket: Socket,
   ) {
-    let rest: Buffer = Buffer.alloc(0);
+    let unparsed: Buffer = Buffer.alloc(0);
     socket.on('data', (bytes: Buffer) => {
-      rest = rest.length === 0 ? bytes : Buffer.concat([rest, bytes]);
+      unparsed = unparsed.length === 0 ? bytes : Buffer.concat([unparsed, bytes]);
       let at = 0;
-      while (rest.length >= at + headLength) {
-        const end = at + headLength + rest.readUInt32BE(at);
-        if (rest.length < end) break;
-        this.#switch?.forward(this, rest.subarray(at, end));
+      while (unparsed.length >= at + lengthPrefixBytes) {
+        const end = at + lengthPrefixBytes + unparsed.readUInt32BE(at);
+        if (unparsed.length < end) break;
+        this.#switch?.forward(this, unparsed.subarray(at, end));
         at = end;
       }
-      rest = rest.subarray(at);
+      unparsed = unparsed.subarray(at);
     });
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.plugInto(null));
   }
 
-  /** @param next null to unplug it */
+  /** Moves the port to another switch. @param next null to unplug it */
   plugInto(next: Switch | null): void {
     this.#switch?.remove(this);
     this.#switch = next;
@@ -45,19 +45,21 @@ export class Port {
   }
 
   send(frame: Buffer): void {
-    if (this.socket.writable && this.socket.writableLength < queueLimit) this.socket.write(frame);
+    if (this.socket.writable && this.socket.writableLength < maxQueuedBytes) this.socket.write(frame);
   }
 }
 
-/** An Ethernet switch between machines. Its links can be bad. */
+/**
+ * A learning Ethernet switch in software, which connects the virtual machines of one network and applies link faults.
+ */
 export class Switch {
   readonly #ports = new Set<Port>();
   readonly #taps = new Set<{ readonly node: string; readonly onFrame: (frame: Buffer) => void }>();
-  /** The port behind each Ethernet address. */
-  readonly #places = new Map<string, Port>();
+  /** The MAC address table: the port on which each address was last seen. */
+  readonly #macTable = new Map<string, Port>();
   #links = new BadLinks([]);
 
-  /** Passes on the frames from and to a node as they enter the switch. Returns a function that ends this. */
+  /** Reports the frames from and to a node as they enter the switch. Returns a function that stops this. */
   tap(node: string, onFrame: (frame: Buffer) => void): () => void {
     const tap = { node, onFrame };
     this.#taps.add(tap);
@@ -70,24 +72,28 @@ export class Switch {
 
   remove(port: Port): void {
     this.#ports.delete(port);
-    for (const [address, place] of this.#places) if (place === port) this.#places.delete(address);
+    for (const [address, learnedPort] of this.#macTable) if (learnedPort === port) this.#macTable.delete(address);
   }
 
   set links(links: readonly LinkState[]) {
     this.#links = new BadLinks(links);
   }
 
-  /** @param frame with its length before it */
+  /**
+   * Forwards a frame to its destination's port, or floods it if that is unknown.
+   * @param frame the frame with its length prefix
+   */
   forward(from: Port, frame: Buffer): void {
-    const address = (at: number) => frame.toString('latin1', headLength + at, headLength + at + addressLength);
-    this.#places.set(address(addressLength), from);
-    const known = this.#places.get(address(0));
+    const address = (at: number) => frame.toString('latin1', lengthPrefixBytes + at, lengthPrefixBytes + at + macBytes);
+    this.#macTable.set(address(macBytes), from);
+    const destination = this.#macTable.get(address(0));
     for (const { node, onFrame } of this.#taps)
-      if (node === from.node || node === (known?.node ?? node)) onFrame(frame.subarray(headLength));
-    for (const to of known === undefined ? this.#ports : [known]) if (to !== from) this.#send(from, to, frame);
+      if (node === from.node || node === (destination?.node ?? node)) onFrame(frame.subarray(lengthPrefixBytes));
+    for (const to of destination === undefined ? this.#ports : [destination])
+      if (to !== from) this.#send(from, to, frame);
   }
 
   #send(from: Port, to: Port, frame: Buffer): void {
-    this.#links.pass(from.node, to.node, frame.subarray(headLength), () => to.send(frame));
+    this.#links.pass(from.node, to.node, frame.subarray(lengthPrefixBytes), () => to.send(frame));
   }
 }

@@ -2,22 +2,25 @@ import type { Writable } from 'node:stream';
 import { pcapHeader, pcapRecords } from '../../../lib/pcap.ts';
 import type { Switch } from './switch.ts';
 
-/** Bytes that wait for a slow reader. Frames beyond that are counted instead, so that the machines never wait. */
-const queueLimit = 4 * 2 ** 20;
+/** How much is queued for a slow reader. Further frames are dropped and counted, so that the machines never wait. */
+const maxQueuedBytes = 4 * 2 ** 20;
 
-let clockOffset = 0;
+let clockOffsetMs = 0;
 
 /**
- * `Date.now()` is too coarse to tell a request from its reply, and `performance.now()` stands still while the computer
- * sleeps.
+ * Returns the wall-clock time in microseconds. It combines two clocks: `Date.now()` is too coarse to tell a request
+ * from its reply, and `performance.now()` stops while the computer sleeps.
  */
 function nowMicros(): number {
-  const fine = performance.now();
-  if (Math.abs(fine + clockOffset - Date.now()) > 100) clockOffset = Date.now() - fine;
-  return Math.round((fine + clockOffset) * 1000);
+  const monotonicMs = performance.now();
+  if (Math.abs(monotonicMs + clockOffsetMs - Date.now()) > 100) clockOffsetMs = Date.now() - monotonicMs;
+  return Math.round((monotonicMs + clockOffsetMs) * 1000);
 }
 
-/** Writes the frames from and to a node as `EngineNetworks.tap` describes it, until the stream is closed. */
+/**
+ * Captures the frames from and to a virtual machine until the stream is closed. The output is multiplexed: pcap data on
+ * channel 1, and the count of dropped frames on channel 2 (see `EngineNetworks.tap`).
+ */
 export function wiretap(network: Pick<Switch, 'tap'>, node: string, stream: Writable): void {
   const write = (channel: 1 | 2, bytes: Buffer) => {
     const header = Buffer.from([channel, 0, 0, 0, 0, 0, 0, 0]);
@@ -28,7 +31,7 @@ export function wiretap(network: Pick<Switch, 'tap'>, node: string, stream: Writ
   const report = () => write(2, Buffer.from(`${dropped} packets dropped by switch\n`));
   let isBehind = false;
   const untap = network.tap(node, (bytes) => {
-    if (stream.writableLength < queueLimit)
+    if (stream.writableLength < maxQueuedBytes)
       return write(1, pcapRecords([{ micros: nowMicros(), length: bytes.length, bytes }]));
     dropped++;
     if (isBehind) return;
