@@ -2,7 +2,10 @@ import { portTransport } from '../lib/rpc/port-transport.ts';
 import { serveClient } from '../lib/rpc/rpc-server.ts';
 import { createWorkbench, startOptions } from '../backend/workbench.ts';
 
-/** Entry of the backend process of the desktop app. It serves one client on each port that the main process sends. */
+/**
+ * The entry point of the desktop app's backend process. It serves one client on each message port that the main process
+ * sends.
+ */
 const workbench = createWorkbench(startOptions());
 
 process.parentPort.on('message', ({ data, ports }) => {

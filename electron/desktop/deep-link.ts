@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 
-/** Parameters of a `quorate://` link. It can only deploy a recipe, and the user has to confirm that. */
+/** The parameters of a `quorate://` link. A link can only deploy a recipe, and the user has to confirm that. */
 const deployLink = v.strictObject({
   recipe: v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,31}$/)),
   name: v.optional(v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]{0,31}$/))),
@@ -15,11 +15,11 @@ export function routeOfLink(link: string): string | null {
   if (link.length > 512 || !URL.canParse(link)) return null;
   const url = new URL(link);
   if (url.protocol !== 'quorate:' || url.host !== 'deploy') return null;
-  const asked = v.safeParse(deployLink, { recipe: url.pathname.slice(1), ...Object.fromEntries(url.searchParams) });
-  return asked.success ? `#/link?${new URLSearchParams(asked.output as Record<string, string>).toString()}` : null;
+  const parsed = v.safeParse(deployLink, { recipe: url.pathname.slice(1), ...Object.fromEntries(url.searchParams) });
+  return parsed.success ? `#/link?${new URLSearchParams(parsed.output as Record<string, string>).toString()}` : null;
 }
 
-/** The first link in the arguments of a process, which is how Linux and Windows pass one. */
-export function linkOfArguments(words: readonly string[]): string | undefined {
-  return words.find((word) => word.startsWith('quorate://'));
+/** Finds the first `quorate://` link in the arguments of a process, which is how Linux and Windows pass one. */
+export function linkOfArguments(argv: readonly string[]): string | undefined {
+  return argv.find((argument) => argument.startsWith('quorate://'));
 }

@@ -9,8 +9,8 @@ import { installMenu } from './menu.ts';
 import { confine, denyPermissions, openWindow } from './window.ts';
 
 /**
- * Entry of the desktop app. The order matters: the scheme has to be set up before the app is ready, and the
- * single-instance lock has to be taken before a window is opened.
+ * The entry point of the desktop app. The order matters: the URL scheme has to be registered before the app is ready,
+ * and the single-instance lock has to be taken before a window is opened.
  */
 const dist = import.meta.dirname;
 let window: BrowserWindow | null = null;
@@ -18,7 +18,7 @@ let window: BrowserWindow | null = null;
 let earlyLink: string | undefined;
 const backend = new BackendProcess(join(dist, 'backend.js'));
 
-function show(route: string): void {
+function showWindow(route: string): void {
   if (window === null || window.isDestroyed()) {
     window = openWindow(join(dist, 'preload.cjs'), route);
     return;
@@ -29,13 +29,13 @@ function show(route: string): void {
   window.focus();
 }
 
-function open(link: string | undefined): void {
-  show((link === undefined ? null : routeOfLink(link)) ?? '');
+function openLink(link: string | undefined): void {
+  showWindow((link === undefined ? null : routeOfLink(link)) ?? '');
 }
 
-async function addCommand(from: Package): Promise<void> {
+async function addCommand(appPackage: Package): Promise<void> {
   try {
-    const detail = `It is ${await installCommand(from)}.`;
+    const detail = `It is ${await installCommand(appPackage)}.`;
     await dialog.showMessageBox({ message: 'You can use the command quorate in new terminals.', detail });
   } catch (error) {
     dialog.showErrorBox('The command was not installed', error instanceof Error ? error.message : String(error));
@@ -46,16 +46,17 @@ function start(): void {
   denyPermissions(session.defaultSession);
   protocol.handle(appScheme, (request) => serveAppFile(join(dist, 'renderer'), request));
   ipcMain.on('quorate:connect', (event) => {
-    // Only Quorate's own page in the top frame gets access, since the backend controls the container engine, which
-    // means root access.
+    // Only Quorate's own page in the top frame may connect, since the backend controls the container engine, which
+    // amounts to root access.
     const frame = event.senderFrame;
     if (frame !== null && frame.parent === null && frame.origin === appOrigin) backend.connect(event.sender);
   });
-  const from = packageWithoutCommand(homedir());
-  installMenu(process.platform, () => app.showAboutPanel(), from && (() => void addCommand(from)));
-  // Not earlier: macOS can send it before the app is ready, when no window can be opened.
-  app.on('activate', () => show(''));
-  open(earlyLink ?? linkOfArguments(process.argv));
+  const appPackage = packageWithoutCommand(homedir());
+  installMenu(process.platform, () => app.showAboutPanel(), appPackage && (() => void addCommand(appPackage)));
+  // This handler is registered only here because macOS can send `activate` before the app is ready, when no window can
+  // be opened.
+  app.on('activate', () => showWindow(''));
+  openLink(earlyLink ?? linkOfArguments(process.argv));
 }
 
 protocol.registerSchemesAsPrivileged([
@@ -63,7 +64,7 @@ protocol.registerSchemesAsPrivileged([
 ]);
 if (!app.requestSingleInstanceLock()) app.quit();
 else {
-  // From a clone, this would register Electron's bare binary.
+  // When run from a clone, this would register Electron's bare binary as the handler.
   if (app.isPackaged) app.setAsDefaultProtocolClient('quorate');
   app.setAboutPanelOptions({
     applicationName: 'Quorate',
@@ -71,21 +72,21 @@ else {
     copyright: 'Apache-2.0',
   });
   app.on('web-contents-created', (_event, contents) => confine(contents));
-  app.on('second-instance', (_event, words) => open(linkOfArguments(words)));
+  app.on('second-instance', (_event, argv) => openLink(linkOfArguments(argv)));
   app.on('open-url', (event, link) => {
     event.preventDefault();
-    if (app.isReady()) open(link);
+    if (app.isReady()) openLink(link);
     else earlyLink = link;
   });
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin') app.quit();
   });
-  let ended = false;
+  let isBackendStopped = false;
   app.on('before-quit', (event) => {
-    if (ended) return;
+    if (isBackendStopped) return;
     event.preventDefault();
     void backend.end().then(() => {
-      ended = true;
+      isBackendStopped = true;
       app.quit();
     });
   });

@@ -5,9 +5,10 @@ declare const window: { postMessage(message: unknown, origin: string, ports: rea
 declare const location: { readonly origin: string };
 
 /**
- * Gives the page two functions. `quorate.pathOf(file)` returns where a file is that the user chose. After
- * `quorate.connect()`, a port to the backend arrives as a `message` event with the data `quorate:port`. The message
- * `quorate:gone` reports that the backend has ended, since the port does not.
+ * The preload script, which gives the page two functions. `quorate.pathOf(file)` returns the path of a file that the
+ * user chose. After `quorate.connect()`, a port to the backend arrives in a `message` event with the data
+ * `quorate:port`. The message `quorate:gone` reports that the backend has exited, which the port itself does not
+ * signal.
  */
 ipcRenderer.on('quorate:port', (event) => {
   window.postMessage('quorate:port', location.origin, [...event.ports]);

@@ -2,9 +2,9 @@ import { BrowserWindow, nativeTheme, shell, type Session, type WebContents } fro
 import { appOrigin } from './app-scheme.ts';
 
 /**
- * Opens the window. It is shown at once, since `ready-to-show` does not always fire on Wayland (electron#48859). The
- * sandbox is set here and not with `app.enableSandbox()`, which removes the `--no-sandbox` that root and some AppImages
- * need.
+ * Opens the app's window. It is shown at once, since `ready-to-show` does not always fire on Wayland (electron#48859).
+ * The sandbox is enabled here and not with `app.enableSandbox()`, which removes the `--no-sandbox` that root and some
+ * AppImages need.
  */
 export function openWindow(preload: string, route: string): BrowserWindow {
   const window = new BrowserWindow({
@@ -12,7 +12,7 @@ export function openWindow(preload: string, route: string): BrowserWindow {
     height: 900,
     minWidth: 1024,
     minHeight: 700,
-    // `--bg` of renderer/lib/tokens.css, until the page is painted.
+    // The colour `--bg` of renderer/lib/tokens.css, shown until the page is painted.
     backgroundColor: nativeTheme.shouldUseDarkColors ? '#0c1011' : '#eff1f1',
     title: 'Quorate',
     webPreferences: {
@@ -37,12 +37,12 @@ export function openWindow(preload: string, route: string): BrowserWindow {
  * default browser.
  */
 export function confine(contents: WebContents): void {
-  const stay = (event: { preventDefault(): void; readonly url: string }) => {
+  const blockForeignUrl = (event: { preventDefault(): void; readonly url: string }) => {
     if (!event.url.startsWith(`${appOrigin}/`)) event.preventDefault();
   };
-  contents.on('will-navigate', stay);
-  contents.on('will-redirect', stay);
-  contents.on('will-frame-navigate', stay);
+  contents.on('will-navigate', blockForeignUrl);
+  contents.on('will-redirect', blockForeignUrl);
+  contents.on('will-frame-navigate', blockForeignUrl);
   contents.on('will-attach-webview', (event) => event.preventDefault());
   contents.setWindowOpenHandler(({ url }) => {
     if (/^https?:\/\//.test(url)) void shell.openExternal(url);
@@ -52,12 +52,12 @@ export function confine(contents: WebContents): void {
 
 /** Denies all permissions, except that Quorate's own page can copy and paste. */
 export function denyPermissions(session: Session): void {
-  const allowed = (permission: string, origin: string) =>
+  const isAllowed = (permission: string, origin: string) =>
     ['clipboard-sanitized-write', 'clipboard-read'].includes(permission) &&
     (origin === appOrigin || origin.startsWith(`${appOrigin}/`));
-  session.setPermissionRequestHandler((_contents, permission, answer, details) =>
-    answer(allowed(permission, details.requestingUrl)),
+  session.setPermissionRequestHandler((_contents, permission, callback, details) =>
+    callback(isAllowed(permission, details.requestingUrl)),
   );
-  session.setPermissionCheckHandler((_contents, permission, origin) => allowed(permission, origin));
+  session.setPermissionCheckHandler((_contents, permission, origin) => isAllowed(permission, origin));
   session.setDevicePermissionHandler(() => false);
 }

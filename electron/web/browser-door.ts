@@ -13,15 +13,16 @@ import { refuseRequest, refuseUpgrade, subProtocol } from './guard.ts';
 import { readStatic } from './static-files.ts';
 
 /** The server listens only on this address. */
-const address = '127.0.0.1';
+const listenAddress = '127.0.0.1';
 
 /**
- * Milliseconds between pings. A page that misses one is disconnected, so that its terminals no longer pause programs.
+ * The interval between pings. A page that misses one is disconnected, so that its terminals stop blocking their
+ * programs.
  */
-const pingEvery = 20_000;
+const pingIntervalMs = 20_000;
 
-/** What a browser shows if it used another name for this machine. */
-const foreignHost = `Quorate only answers to the names localhost and 127.0.0.1, so that no other web page can reach it.
+/** The text that a browser shows if it used another host name for this machine. */
+const foreignHostMessage = `Quorate only answers to the names localhost and 127.0.0.1, so that no other web page can reach it.
 
 On this machine, open the address that Quorate printed when it started.
 On another computer, forward the port with ssh, then open the same address there:
@@ -38,6 +39,7 @@ const headers = {
   'cache-control': 'no-store',
 } as const;
 
+/** The options of `startWebServer`. */
 export interface BrowserDoorOptions {
   readonly handlers: Handlers;
   /** Absolute path of the built renderer. */
@@ -48,17 +50,22 @@ export interface BrowserDoorOptions {
   readonly log: Readonly<Record<'warn' | 'error', (fields: object, message: string) => void>>;
 }
 
+/** The running web server of `quorate serve`. */
 export interface BrowserDoor {
   /**
-   * Has the token in its fragment, which browsers do not send. Treat it like a root password: it gives access to the
-   * container engine.
+   * The URL to open. It has the token in its fragment, which browsers do not send. Treat it like a root password: it
+   * gives access to the container engine.
    */
   readonly url: string;
   readonly port: number;
   close(): Promise<void>;
 }
 
-/** Starts the web server for browsers on this machine. @throws the system's error `EADDRINUSE` if the port is in use */
+/**
+ * Starts the web server for browsers on this machine. It serves the renderer's files, and the backend's RPC over a
+ * token-protected WebSocket.
+ * @throws the system's error `EADDRINUSE` if the port is in use
+ */
 export async function openBrowserDoor(options: BrowserDoorOptions): Promise<BrowserDoor> {
   const { log } = options;
   const token = randomBytes(32).toString('base64url');
@@ -70,27 +77,27 @@ export async function openBrowserDoor(options: BrowserDoorOptions): Promise<Brow
     handleProtocols: () => subProtocol,
   });
 
-  const refused = (request: IncomingMessage, reason: string) => {
-    const { method, url, headers: given } = request;
-    log.warn({ reason, method, url, host: given.host, origin: given.origin }, 'refused');
+  const logRefusal = (request: IncomingMessage, reason: string) => {
+    const { method, url, headers: requestHeaders } = request;
+    log.warn({ reason, method, url, host: requestHeaders.host, origin: requestHeaders.origin }, 'refused');
   };
   server.on('request', (request, response) => {
-    answer(request, response).catch((error: unknown) => {
+    handleRequest(request, response).catch((error: unknown) => {
       log.error({ err: error }, 'a request failed');
       response.destroy();
     });
   });
-  const answer = async (request: IncomingMessage, response: ServerResponse) => {
+  const handleRequest = async (request: IncomingMessage, response: ServerResponse) => {
     const refusal = refuseRequest(request);
     if (refusal) {
-      refused(request, refusal.reason);
-      end(response, refusal.status, refusal.status === 421 ? foreignHost : '');
+      logRefusal(request, refusal.reason);
+      sendError(response, refusal.status, refusal.status === 421 ? foreignHostMessage : '');
       return;
     }
     const file = await readStatic(options.folder, request.url ?? '/');
     if (!file) {
-      refused(request, 'no such file');
-      end(response, 404, '');
+      logRefusal(request, 'no such file');
+      sendError(response, 404, '');
       return;
     }
     response.writeHead(200, { ...headers, 'content-type': file.type, 'content-length': file.body.length });
@@ -100,30 +107,30 @@ export async function openBrowserDoor(options: BrowserDoorOptions): Promise<Brow
     socket.on('error', () => socket.destroy());
     const refusal = refuseUpgrade(request, token);
     if (!refusal) return sockets.handleUpgrade(request, socket, head, (webSocket) => accept(webSocket, request));
-    refused(request, refusal.reason);
+    logRefusal(request, refusal.reason);
     socket.end(
       `HTTP/1.1 ${refusal.status} ${STATUS_CODES[refusal.status]}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`,
     );
   });
   sockets.on('wsClientError', (error, socket, request) => {
-    refused(request, error.message);
+    logRefusal(request, error.message);
     socket.destroy();
   });
   const accept = (webSocket: WebSocket, request: IncomingMessage) => {
-    webSocket.on('error', (error) => refused(request, error.message));
-    checkAlive(webSocket);
+    webSocket.on('error', (error) => logRefusal(request, error.message));
+    startHeartbeat(webSocket);
     serveClient(websocketTransport(webSocket), options.handlers, {
-      onRefused: (reason) => refused(request, reason),
+      onRefused: (reason) => logRefusal(request, reason),
       onDefect: (error, call) => log.error({ err: error, call }, 'a handler failed'),
     });
   };
 
-  server.listen(options.port, address);
+  server.listen(options.port, listenAddress);
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   return {
     port,
-    url: `http://${address}:${port}/#token=${token}`,
+    url: `http://${listenAddress}:${port}/#token=${token}`,
     close: async () => {
       for (const webSocket of sockets.clients) webSocket.close(1001, 'The backend is shutting down.');
       const closed = once(server, 'close');
@@ -135,22 +142,22 @@ export async function openBrowserDoor(options: BrowserDoorOptions): Promise<Brow
   };
 }
 
-function end(response: ServerResponse, status: number, text: string): void {
+function sendError(response: ServerResponse, status: number, text: string): void {
   const type = text === '' ? {} : { 'content-type': 'text/plain; charset=utf-8' };
   response.writeHead(status, { ...headers, ...type, ...(status === 405 ? { allow: 'GET' } : {}) });
   response.end(text);
 }
 
 /** Disconnects a client that stops responding without closing the connection, e.g. because its computer sleeps. */
-function checkAlive(webSocket: WebSocket): void {
-  let answered = true;
+function startHeartbeat(webSocket: WebSocket): void {
+  let hasResponded = true;
   webSocket.on('pong', () => {
-    answered = true;
+    hasResponded = true;
   });
   const timer = setInterval(() => {
-    if (!answered) return webSocket.terminate();
-    answered = false;
+    if (!hasResponded) return webSocket.terminate();
+    hasResponded = false;
     webSocket.ping();
-  }, pingEvery);
+  }, pingIntervalMs);
   webSocket.once('close', () => clearInterval(timer));
 }

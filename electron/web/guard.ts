@@ -1,7 +1,9 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 
-/** The sub-protocol that a page requests. It also requests `token.TOKEN`, which the server does not send back. */
+/**
+ * The WebSocket sub-protocol that a page requests. The page also offers `token.TOKEN`, which the server does not echo.
+ */
 export const subProtocol = 'quorate';
 const tokenPrefix = 'token.';
 
@@ -9,14 +11,17 @@ const tokenPrefix = 'token.';
 const socketPath = '/rpc';
 
 /**
- * The names of this machine, with any port: a port that ssh forwards can have another number on the user's computer.
- * Every other name could be that of a foreign web page that was made to lead here (DNS rebinding).
+ * Matches the loopback host names with any port, since a port forwarded by ssh can have another number on the user's
+ * computer. Any other name could belong to a foreign web page whose DNS points here (DNS rebinding).
  */
-const ownHost = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d{1,5})?$/i;
+const loopbackHostPattern = /^(?:localhost|127\.0\.0\.1|\[::1\])(?::\d{1,5})?$/i;
 
-const isForeign = ({ headers }: IncomingMessage): boolean => !ownHost.test(headers.host ?? '');
+const isForeign = ({ headers }: IncomingMessage): boolean => !loopbackHostPattern.test(headers.host ?? '');
 
-/** Why a request for a file is refused; null if it is allowed. The files contain nothing secret. */
+/**
+ * Checks an HTTP request for a static file. Returns why it is refused, or null if it is allowed. No token is needed,
+ * since the files contain nothing secret.
+ */
 export function refuseRequest(request: IncomingMessage): { status: number; reason: string } | null {
   if (isForeign(request)) return { status: 421, reason: 'foreign host' };
   if (request.method !== 'GET') return { status: 405, reason: 'method' };
@@ -24,8 +29,9 @@ export function refuseRequest(request: IncomingMessage): { status: number; reaso
 }
 
 /**
- * Why an upgrade to a WebSocket is refused; null if it is allowed. Only who knows the token gets in. Browsers always
- * send the Origin header, and pages cannot change it, so pages of other servers on this machine cannot even try.
+ * Checks a WebSocket upgrade request. Returns why it is refused, or null if it is allowed. It must carry the token and
+ * come from the same origin. Browsers always send the Origin header, and pages cannot change it, so pages of other
+ * servers on this machine cannot even try tokens.
  */
 export function refuseUpgrade(request: IncomingMessage, token: string): { status: number; reason: string } | null {
   if (isForeign(request)) return { status: 421, reason: 'foreign host' };
@@ -36,11 +42,11 @@ export function refuseUpgrade(request: IncomingMessage, token: string): { status
   if (!offered.includes(subProtocol)) return { status: 400, reason: 'sub-protocol' };
   const given = offered.find((name) => name.startsWith(tokenPrefix));
   if (given === undefined) return { status: 401, reason: 'no token' };
-  return isSame(given.slice(tokenPrefix.length), token) ? null : { status: 401, reason: 'wrong token' };
+  return isSameToken(given.slice(tokenPrefix.length), token) ? null : { status: 401, reason: 'wrong token' };
 }
 
-/** Compares in constant time. Hashing makes both values equally long. */
-function isSame(given: string, expected: string): boolean {
+/** Compares two tokens in constant time. Hashing makes both values equally long. */
+function isSameToken(given: string, expected: string): boolean {
   const hash = (text: string) => createHash('sha256').update(text).digest();
   return timingSafeEqual(hash(given), hash(expected));
 }

@@ -8,21 +8,21 @@ import { createWorkbench, startOptions } from '../backend/workbench.ts';
 import { currentUser } from '../engines/owner.ts';
 import { openBrowserDoor } from './browser-door.ts';
 
-interface Session {
+interface LoginSession {
   readonly platform: NodeJS.Platform;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly user: string;
   readonly hostname: string;
 }
 
-const thisSession = (): Session => {
+const thisSession = (): LoginSession => {
   const { platform, env } = process;
   return { platform, env, user: currentUser(env), hostname: hostname() };
 };
 
 /**
- * Serves the app to browsers until the signal fires. Prints its URL when it is ready, and logs refused requests to
- * stderr as JSON lines.
+ * Implements `quorate serve`: serves the app to browsers until the signal aborts. Prints the URL when ready, and logs
+ * refused requests to stderr as JSON lines.
  * @param port as typed, 0 to 65535; 0 for any free port
  * @throws LabError 'input/invalid' for an invalid port, 'input/taken' if the port is in use
  */
@@ -32,23 +32,23 @@ export async function runServe(port: string, print: (line: string) => void, sign
     throw new LabError('input/invalid', `"${port}" is not a valid port. Use 0 to 65535.`, { field: 'port' });
   const workbench = createWorkbench(startOptions());
   try {
-    const door = await open(number, workbench.handlers);
-    print(door.url);
-    const tunnel = tunnelCommand(door.port, thisSession());
+    const server = await startServer(number, workbench.handlers);
+    print(server.url);
+    const tunnel = tunnelCommand(server.port, thisSession());
     if (tunnel !== null) process.stderr.write(`To open it on another computer, run this there first:\n  ${tunnel}\n`);
     if (!signal.aborted) await once(signal, 'abort');
-    await door.close();
+    await server.close();
   } finally {
     await workbench.close();
   }
 }
 
-async function open(port: number, handlers: Parameters<typeof openBrowserDoor>[0]['handlers']) {
-  // Most servers never log, and need not load pino.
+async function startServer(port: number, handlers: Parameters<typeof openBrowserDoor>[0]['handlers']) {
+  // The logger is created lazily, since most servers never log.
   let logger: Logger | undefined;
-  const at = (level: 'warn' | 'error') => (fields: object, message: string) =>
+  const logAt = (level: 'warn' | 'error') => (fields: object, message: string) =>
     (logger ??= pino({ base: null }, destination({ dest: 2, sync: true })))[level](fields, message);
-  const log = { warn: at('warn'), error: at('error') };
+  const log = { warn: logAt('warn'), error: logAt('error') };
   try {
     return await openBrowserDoor({ handlers, folder: join(packageRoot, 'dist', 'renderer'), port, log });
   } catch (error) {
@@ -63,10 +63,10 @@ async function open(port: number, handlers: Parameters<typeof openBrowserDoor>[0
 }
 
 /**
- * The command that makes a port of this machine reachable from the user's own computer, e.g.
- * `ssh -L 4173:127.0.0.1:4173 me@10.0.0.5`. Null if there is a display, where a browser can be opened.
+ * Returns the ssh command that makes a port of this machine reachable from the user's own computer, e.g.
+ * `ssh -L 4173:127.0.0.1:4173 me@10.0.0.5`. Returns null if there is a display on which a browser can be opened.
  */
-export function tunnelCommand(port: number, { platform, env, user, hostname: name }: Session): string | null {
+export function tunnelCommand(port: number, { platform, env, user, hostname: name }: LoginSession): string | null {
   // `client address, client port, server address, server port`, see ssh(1).
   const server = env['SSH_CONNECTION']?.split(' ')[2];
   const hasDisplay = platform === 'linux' ? Boolean(env['DISPLAY'] ?? env['WAYLAND_DISPLAY']) : server === undefined;

@@ -1,7 +1,7 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { extname, relative, resolve, sep } from 'node:path';
 
-const types: Readonly<Record<string, string>> = {
+const contentTypes: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
@@ -17,15 +17,15 @@ export interface StaticFile {
 }
 
 /**
- * Reads the requested file from `folder`; `/` is `index.html`. Null if there is no such file, its type is unknown, or
- * it is outside of the folder after decoding the path and resolving links.
+ * Reads the requested file from `folder`; `/` means `index.html`. Returns null if there is no such file, its type is
+ * unknown, or it is outside the folder after decoding the path and resolving links.
  * @param folder absolute path
  * @param target as in the request line, e.g. `/assets/index.js?v=1`
  */
 export async function readStatic(folder: string, target: string): Promise<StaticFile | null> {
-  const path = decodedPath(target);
+  const path = decodePath(target);
   if (path === null) return null;
-  const type = types[extname(path === '/' ? 'index.html' : path)];
+  const type = contentTypes[extname(path === '/' ? 'index.html' : path)];
   if (type === undefined) return null;
   try {
     const root = await realpath(folder);
@@ -40,8 +40,11 @@ export async function readStatic(folder: string, target: string): Promise<Static
   }
 }
 
-/** The decoded path; null if it is invalid or contains `..`, a backslash, a NUL or another encoded character. */
-function decodedPath(target: string): string | null {
+/**
+ * Decodes the path of a request. Returns null if it is invalid, or contains `..`, a backslash, a NUL or a doubly
+ * encoded character.
+ */
+function decodePath(target: string): string | null {
   const [encoded = ''] = target.split(/[?#]/, 1);
   let path: string;
   try {

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 
 /**
- * Bundles programs that run inside the nodes into `dist/` of an image, one file each, for the oldest Node a node may
- * have (Debian 12). They are scripts and no modules, which Node starts faster.
+ * Bundles the programs that run inside nodes into an image's `dist/`, one file each, for the oldest Node.js that a node
+ * may have (Debian 12). The output is CommonJS rather than ES modules, because Node.js starts it faster.
  */
 export async function bundlePrograms(folder, programs) {
   await build({
@@ -16,13 +16,13 @@ export async function bundlePrograms(folder, programs) {
     platform: 'node',
     target: 'node18',
     format: 'cjs',
-    // pg only uses it if it is installed.
+    // `pg` only loads this module if it is installed.
     external: ['pg-native'],
     supported: { 'dynamic-import': false },
     banner: { js: '#!/usr/bin/node' },
     logLevel: 'warning',
   });
-  // The image takes the whole folder, also what a build of other names left there.
-  const made = Object.keys(programs).map((name) => `${name}.cjs`);
-  for (const name of readdirSync(join(folder, 'dist'))) if (!made.includes(name)) rmSync(join(folder, 'dist', name));
+  // Remove stale bundles, because the image includes the whole folder.
+  const outputs = Object.keys(programs).map((name) => `${name}.cjs`);
+  for (const name of readdirSync(join(folder, 'dist'))) if (!outputs.includes(name)) rmSync(join(folder, 'dist', name));
 }

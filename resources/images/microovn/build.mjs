@@ -4,6 +4,7 @@ import { bundlePrograms } from '../bundle.mjs';
 
 const programs = { microovn: 'src/cli/main.ts', microovnd: 'src/daemon/main.ts' };
 
+/** Bundles Quorate's imitation of the `microovn` command and its daemon into this image's `dist/`. */
 export const buildNodePrograms = () => bundlePrograms(dirname(fileURLToPath(import.meta.url)), programs);
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await buildNodePrograms();

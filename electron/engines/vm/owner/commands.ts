@@ -84,7 +84,10 @@ export class Commands {
   }
 }
 
-/** Returns the machine of a running node. @throws ApiError 409 with a message that `docker/errors.ts` recognises */
+/**
+ * Returns the machine of a running node.
+ * @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises
+ */
 function requireRunningMachine(node: Node): NonNullable<Node['machine']> {
   if (node.status === 'paused') throw new Refusal(409, `Container ${node.stored.name} is paused, unpause it first`);
   if (node.machine === null) throw new Refusal(409, `Container ${node.id} is not running`);

@@ -25,7 +25,7 @@ export class Files {
 
   /**
    * Streams the tar of a path to `to`, with backpressure, and closes it.
-   * @throws ApiError 404 if there is no such file
+   * @throws OwnerApiError 404 if there is no such file
    */
   read(node: Node, path: string, to: Writable): Promise<void> {
     return this.#withAgent(node, false, async (agent) => {

@@ -15,7 +15,7 @@ const sum = (list: readonly number[]) => list.reduce((total, one) => total + one
  * Asserts that new virtual machines fit into this computer's memory.
  * @param pendingNodes all nodes of the lab that have not started yet
  * @param others nodes whose machines may be running, and can still grow to their full size
- * @throws ApiError 500 with the figures
+ * @throws OwnerApiError 500 with the figures
  */
 export async function refuseTooLarge(
   pendingNodes: readonly StoredNode[],

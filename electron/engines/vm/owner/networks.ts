@@ -106,7 +106,7 @@ export class Networks {
     }));
   }
 
-  /** Returns a network by name or id. @throws ApiError 404 */
+  /** Returns a network by name or id. @throws OwnerApiError 404 */
   need(name: string): { readonly id: string; readonly name: string; readonly prefix: string; readonly switch: Switch } {
     const network = this.#find(name);
     if (network === undefined) throw new Refusal(404, `network ${name} not found`);

@@ -211,7 +211,7 @@ export class Node {
     });
   }
 
-  /** Returns the running machine. @throws ApiError 409 with a message that `docker/errors.ts` recognises */
+  /** Returns the running machine. @throws OwnerApiError 409 with a message that `docker/errors.ts` recognises */
   #requireMachine(what: string): Machine {
     if (this.#machine === null) throw new Refusal(409, `Container ${this.id} is not running: cannot ${what}`);
     return this.#machine;

@@ -47,7 +47,7 @@ export class Nodes {
     return [...this.#all.values()];
   }
 
-  /** Returns a node. @param name its id or name @throws ApiError 404 */
+  /** Returns a node. @param name its id or name @throws OwnerApiError 404 */
   need(name: string): Node {
     const node = this.#all.get(name) ?? this.all.find(({ stored }) => stored.name === name);
     if (node === undefined) throw new Refusal(404, `No such container: ${name}`);

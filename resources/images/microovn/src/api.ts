@@ -25,7 +25,9 @@ export const CONFIG_KEYS = ['ovn.central-ips'] as const;
 
 /** Body of every response with an error. */
 export interface ApiError {
-  /** The cause as MicroOVN words it, without prefix and without `Error: `, e.g. `Database is not yet initialized`. */
+  /**
+   * The cause in MicroOVN's wording, without a prefix and without `Error: `, e.g. `Database is not yet initialized`.
+   */
   readonly error: string;
   /**
    * The HTTP status again: 400 bad input, 404 unknown name or path, 409 conflict, 500 failed, 503 {@link
@@ -121,7 +123,7 @@ export interface ClusterMember {
   readonly schemaExternalVersion: number;
   /** Time of the last heartbeat that the leader could deliver, in milliseconds since 1970. 0 if there was none. */
   readonly lastHeartbeat: number;
-  /** Each member is asked for its status when the list is requested. */
+  /** The member's status, which is queried each time the list is requested. */
   readonly status: MemberStatus;
   /** Names of API extensions, e.g. `custom_encapsulation_ip`. */
   readonly extensions: readonly string[];
@@ -217,15 +219,16 @@ export interface Api {
    */
   'POST /core/control': { params: None; query: None; body: ControlRequest; response: null };
 
-  /** Responds with 200 as soon as the daemon accepts requests, also before a bootstrap. */
+  /** Responds with 200 as soon as the daemon accepts requests, even before a bootstrap. */
   'GET /core/1.0/ready': { params: None; query: None; body: null; response: Ready };
 
   /** All members in the order of the database, with their current status. Without quorum: 500 after at most 30 s. */
   'GET /core/1.0/cluster': { params: None; query: None; body: null; response: readonly ClusterMember[] };
 
   /**
-   * Removes a member, which can be this one. `force=true`: also if it does not respond; then only its records
-   * are removed. 404 `No remote exists with the given name "x"`, 400 `Cannot leave a cluster with 1 members`.
+   * Removes a member, which can be this one. With `force=true` it does so even if the member is unresponsive, in which
+   * case only its records are removed. 404 `No remote exists with the given name "x"`, 400
+   * `Cannot leave a cluster with 1 members`.
    */
   'DELETE /core/1.0/cluster/:name': { params: { name: string }; query: { force?: 'true' }; body: null; response: null };
 

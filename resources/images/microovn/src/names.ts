@@ -1,7 +1,7 @@
 /**
- * The problem with the name of a cluster member or token, or `null`. Microcluster's rule: labels
+ * Validates the name of a cluster member or token, and returns the problem or `null`. Microcluster's rule is labels
  * separated by dots, each of 1-63 letters, digits and hyphens. Callers add which name it is:
- * `Token name "a_b" is not a valid FQDN: <this>`.
+ * `Token name "a_b" is not a valid FQDN: <problem>`.
  */
 export function memberNameProblem(name: string): string | null {
   if (name.length < 1 || name.length > 255) return 'Name must be 1-255 characters long';

@@ -1,7 +1,10 @@
 import type { Surroundings } from './command.ts';
 import { CommandError } from './command-error.ts';
 
-/** Asks questions on stdout, one line each, and reads the answers from stdin. An empty answer means the default. */
+/**
+ * Prompts the user on stdout for `microovn init`, and reads the answers from stdin. An empty answer selects the
+ * default.
+ */
 export class Asker {
   constructor(private readonly here: Pick<Surroundings, 'out' | 'err' | 'readLine'>) {}
 
@@ -20,8 +23,8 @@ export class Asker {
   }
 
   /**
-   * Asks for text until `problem` returns null for the answer. `fallback` is shown, and is the result for an
-   * empty answer. Without it, an empty answer is also checked by `problem`.
+   * Prompts for text until `problem` returns null for the answer. `fallback` is shown as the default, and replaces an
+   * empty answer before it is checked.
    */
   async text(question: string, fallback: string | null, problem: (answer: string) => string | null): Promise<string> {
     const prompt = fallback === null ? `${question}: ` : `${question} [default=${fallback}]: `;
@@ -41,7 +44,7 @@ export class Asker {
   }
 }
 
-/** For {@link Asker.text}: accepts any answer that is not empty. */
+/** A validator for {@link Prompter.text} that accepts any non-empty answer. */
 export function notEmpty(answer: string): string | null {
   return answer === '' ? '' : null;
 }

@@ -16,7 +16,10 @@ export class DaemonError extends CommandError {
   }
 }
 
-/** The same failure with a prefix before its message, e.g. `failed listing services: `. Other errors pass unchanged. */
+/**
+ * Returns a CommandError with a prefix before its message, e.g. `failed listing services: `. Other errors are returned
+ * unchanged.
+ */
 export function prefixed(thrown: unknown, prefix: string): unknown {
   return thrown instanceof CommandError ? new CommandError(`${prefix}${thrown.message}`, { cause: thrown }) : thrown;
 }

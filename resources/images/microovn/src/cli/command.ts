@@ -2,11 +2,11 @@ import type { Daemon } from './daemon.ts';
 import { goQuote } from './go-text.ts';
 import type { Flag, FlagValues } from './flags.ts';
 
-/** Input, output and environment of a command. Tests pass their own. */
+/** The input, output and environment of a `microovn` command. Tests pass their own. */
 export interface Surroundings {
   out(text: string): void;
   err(text: string): void;
-  /** The next line of stdin without its end; `null` at the end of the input. */
+  /** Reads the next line of stdin without its line ending; `null` at the end of the input. */
   readLine(): Promise<string | null>;
   /** All of stdin. */
   readAll(): Promise<string>;
@@ -29,7 +29,7 @@ export interface Invocation extends Surroundings {
 /** Checks the arguments of a command. Returns the problem, e.g. `accepts 1 arg(s), received 0`, or `null`. */
 export type ArgumentRule = (args: readonly string[], path: string) => string | null;
 
-/** A command of the program, with its subcommands in the order of the help. */
+/** A command of `microovn`, modelled on Go's cobra, with its subcommands in the order of the help. */
 export interface Command {
   readonly name: string;
   /** Names of the arguments, for the help, e.g. `NAME`. */
@@ -50,15 +50,15 @@ export interface Command {
    */
   readonly run?: ((invocation: Invocation) => Promise<void>) | 'help' | 'usage';
   /** Called instead of `run` for `--version`. */
-  readonly version?: (here: Surroundings) => Promise<void>;
+  readonly version?: (environment: Surroundings) => Promise<void>;
 }
 
-/** Accepts exactly `count` arguments. */
+/** Creates a rule that accepts exactly `count` arguments. */
 export function exactly(count: number): ArgumentRule {
   return (args) => (args.length === count ? null : `accepts ${String(count)} arg(s), received ${String(args.length)}`);
 }
 
-/** Accepts exactly one argument, which must be one of `values`. */
+/** Creates a rule that accepts exactly one argument, which must be one of `values`. */
 export function oneOf(values: readonly string[]): ArgumentRule {
   return (args, path) => {
     const [value = ''] = args;

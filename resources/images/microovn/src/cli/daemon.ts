@@ -5,16 +5,19 @@ import { goQuote } from './go-text.ts';
 
 /** The input of a call. Parts that the endpoint does not use can be left out. */
 export type CallInput<E extends Endpoint> = Partial<ApiInput<E>> & {
-  /** Time limit in seconds. Default: 60. */
+  /** The timeout in seconds. Default: 60. */
   readonly timeout?: number;
 };
 
-/** Path of the control socket, in the directory of `--state-dir`, the variable `STATE_DIR`, or the default one. */
+/**
+ * Returns the path of the control socket, in the directory given by `--state-dir`, by the variable `STATE_DIR`, or by
+ * default.
+ */
 export function socketPath(flag: string, environment: Readonly<Record<string, string | undefined>>): string {
   return `${flag || environment['STATE_DIR'] || DEFAULT_STATE_DIR}/${CONTROL_SOCKET}`;
 }
 
-/** The daemon of this node, over its control socket. */
+/** The `microovn` command's client of this node's daemon, which it reaches over the control socket. */
 export class Daemon {
   constructor(
     private readonly socket: string,
@@ -30,14 +33,14 @@ export class Daemon {
   async call<E extends Endpoint>(endpoint: E, input: CallInput<E> = {}): Promise<Api[E]['response']> {
     const [method = '', template = ''] = endpoint.split(' ');
     const path = withQuery(withParameters(template, input.params ?? {}), input.query ?? {});
-    const began = performance.now();
-    const answer = await this.request(method, path, input.body ?? null, input.timeout ?? 60);
-    this.trace?.(`${method} ${path}: ${String(answer.status)} in ${(performance.now() - began).toFixed(0)} ms`);
-    if (answer.status === 200) return JSON.parse(answer.body) as Api[E]['response'];
-    throw new DaemonError(answer.status, errorText(answer.status, answer.body));
+    const startedAt = performance.now();
+    const response = await this.request(method, path, input.body ?? null, input.timeout ?? 60);
+    this.trace?.(`${method} ${path}: ${String(response.status)} in ${(performance.now() - startedAt).toFixed(0)} ms`);
+    if (response.status === 200) return JSON.parse(response.body) as Api[E]['response'];
+    throw new DaemonError(response.status, parseErrorText(response.status, response.body));
   }
 
-  private async request(method: string, path: string, body: unknown, timeout: number) {
+  private async request(method: string, path: string, body: unknown, timeoutSeconds: number) {
     // Loaded only when needed, so that the help and error messages appear faster.
     const { request } = await import('node:http');
     const payload = body === null ? '' : JSON.stringify(body);
@@ -46,7 +49,7 @@ export class Daemon {
       method,
       path,
       agent: false,
-      signal: AbortSignal.timeout(Math.ceil(timeout * 1000)),
+      signal: AbortSignal.timeout(Math.ceil(timeoutSeconds * 1000)),
       headers: {
         host: CONTROL_SOCKET,
         'content-length': Buffer.byteLength(payload),
@@ -66,11 +69,11 @@ export class Daemon {
     } catch (thrown) {
       const verb = method.charAt(0) + method.slice(1).toLowerCase();
       const url = goQuote(`http://${CONTROL_SOCKET}${path}`);
-      throw new CommandError(`${verb} ${url}: ${this.reason(thrown)}`, { cause: thrown });
+      throw new CommandError(`${verb} ${url}: ${this.describeFailure(thrown)}`, { cause: thrown });
     }
   }
 
-  private reason(thrown: unknown): string {
+  private describeFailure(thrown: unknown): string {
     if (!(thrown instanceof Error)) return String(thrown);
     if (thrown.name === 'AbortError' || thrown.name === 'TimeoutError') return 'context deadline exceeded';
     const { code = '', syscall } = thrown as NodeJS.ErrnoException;
@@ -91,8 +94,8 @@ function withParameters(template: string, parameters: Readonly<Record<string, st
 }
 
 function withQuery(path: string, query: Readonly<Record<string, string | undefined>>): string {
-  const given = Object.entries(query).filter((pair): pair is [string, string] => pair[1] !== undefined);
-  return given.length === 0 ? path : `${path}?${new URLSearchParams(given).toString()}`;
+  const definedEntries = Object.entries(query).filter((pair): pair is [string, string] => pair[1] !== undefined);
+  return definedEntries.length === 0 ? path : `${path}?${new URLSearchParams(definedEntries).toString()}`;
 }
 
 async function collect(incoming: IncomingMessage): Promise<string> {
@@ -102,7 +105,7 @@ async function collect(incoming: IncomingMessage): Promise<string> {
   return text;
 }
 
-function errorText(status: number, body: string): string {
+function parseErrorText(status: number, body: string): string {
   try {
     return (JSON.parse(body) as ApiError).error;
   } catch {

@@ -8,79 +8,80 @@ import { didYouMean } from './suggest.ts';
 
 /**
  * Runs a command line like Go's cobra: finds the command, parses flags, checks arguments, and runs it.
- * @param words - the command line without the program's name
+ * @param argv - the command line without the program's name
  * @returns the exit code: 0, or 1 for a failure, which is printed to stderr as `Error: <message>`
  */
-export async function dispatch(root: Command, words: readonly string[], here: Surroundings): Promise<number> {
-  const { path, rest } = find([root], words);
+export async function dispatch(root: Command, argv: readonly string[], environment: Surroundings): Promise<number> {
+  const { path, rest } = findCommand([root], argv);
   const command = path.at(-1) ?? root;
   try {
     if (command.commands !== undefined && path.length === 1) {
-      const unknown = firstPlain(rest, path);
-      if (unknown !== undefined) return reportUnknown(unknown, root, here);
+      const unknown = findFirstPositional(rest, path);
+      if (unknown !== undefined) return reportUnknown(unknown, root, environment);
     }
-    if (command.name === 'help' && path.length === 2) return help(root, rest, here);
-    await execute(path, rest, here);
+    if (command.name === 'help' && path.length === 2) return printHelpTopic(root, rest, environment);
+    await execute(path, rest, environment);
     return 0;
   } catch (thrown) {
     if (!(thrown instanceof CommandError)) throw thrown;
-    here.err(`Error: ${thrown.message}\n`);
+    environment.err(`Error: ${thrown.message}\n`);
     return 1;
   }
 }
 
-function find(path: CommandPath, words: readonly string[]): { path: CommandPath; rest: readonly string[] } {
+/** Descends through the subcommands named in the arguments. Returns the command's path and the remaining arguments. */
+function findCommand(path: CommandPath, argv: readonly string[]): { path: CommandPath; rest: readonly string[] } {
   const command = path.at(-1) ?? path[0];
-  for (const index of plainWords(words, flagsOf(command))) {
-    const next = command.commands?.find((candidate) => candidate.name === words[index]);
+  for (const index of plainWords(argv, listFlags(command))) {
+    const next = command.commands?.find((candidate) => candidate.name === argv[index]);
     return next === undefined
-      ? { path, rest: words }
-      : find(
+      ? { path, rest: argv }
+      : findCommand(
           [...path, next],
-          words.filter((_, at) => at !== index),
+          argv.filter((_, at) => at !== index),
         );
   }
-  return { path, rest: words };
+  return { path, rest: argv };
 }
 
-function flagsOf(command: Command) {
+function listFlags(command: Command) {
   return [...(command.flags ?? []), ...GLOBAL_FLAGS];
 }
 
-function firstPlain(words: readonly string[], path: CommandPath): string | undefined {
-  for (const index of plainWords(words, flagsOf(path.at(-1) ?? path[0]))) return words[index];
+function findFirstPositional(argv: readonly string[], path: CommandPath): string | undefined {
+  for (const index of plainWords(argv, listFlags(path.at(-1) ?? path[0]))) return argv[index];
   return undefined;
 }
 
-function reportUnknown(word: string, root: Command, here: Surroundings): number {
+function reportUnknown(word: string, root: Command, environment: Surroundings): number {
   const suggestions = didYouMean(
     word,
     (root.commands ?? []).map(({ name }) => name),
   );
-  here.err(`Error: unknown command ${goQuote(word)} for ${goQuote(root.name)}${suggestions}\n`);
-  here.err(`Run '${root.name} --help' for usage.\n`);
+  environment.err(`Error: unknown command ${goQuote(word)} for ${goQuote(root.name)}${suggestions}\n`);
+  environment.err(`Run '${root.name} --help' for usage.\n`);
   return 1;
 }
 
-function help(root: Command, words: readonly string[], here: Surroundings): number {
-  const { positional } = parseFlags(words, GLOBAL_FLAGS);
-  const { path, rest } = find([root], positional);
+function printHelpTopic(root: Command, argv: readonly string[], environment: Surroundings): number {
+  const { positional } = parseFlags(argv, GLOBAL_FLAGS);
+  const { path, rest } = findCommand([root], positional);
   if (path.length === 1 && rest.length > 0) {
-    here.err(`Unknown help topic [${rest.map((word) => `\`${word}\``).join(' ')}]\n${usageText([root])}`);
-  } else here.out(helpText(path));
+    environment.err(`Unknown help topic [${rest.map((word) => `\`${word}\``).join(' ')}]\n${usageText([root])}`);
+  } else environment.out(helpText(path));
   return 0;
 }
 
-async function execute(path: CommandPath, words: readonly string[], here: Surroundings): Promise<void> {
+async function execute(path: CommandPath, argv: readonly string[], environment: Surroundings): Promise<void> {
   const command = path.at(-1) ?? path[0];
-  const { positional, flags } = parseFlags(command.raw ? [] : words, flagsOf(command));
-  if (flags.bool('help') || command.run === undefined) return here.out(helpText(path));
+  const { positional, flags } = parseFlags(command.raw ? [] : argv, listFlags(command));
+  if (flags.bool('help') || command.run === undefined) return environment.out(helpText(path));
   const problem = command.args?.(positional, spelled(path)) ?? null;
   if (problem !== null) throw new CommandError(problem);
-  if (command.version !== undefined && flags.bool('version')) return command.version(here);
-  if (command.run === 'help') return here.out(helpText(path));
-  if (command.run === 'usage') return here.err(usageText(path));
-  const trace = flags.bool('debug') ? (line: string) => here.err(`${line}\n`) : undefined;
-  const daemon = new Daemon(socketPath(flags.text('state-dir'), here.environment), trace);
-  await command.run({ ...here, args: positional, flags, daemon });
+  if (command.version !== undefined && flags.bool('version')) return command.version(environment);
+  if (command.run === 'help') return environment.out(helpText(path));
+  if (command.run === 'usage') return environment.err(usageText(path));
+  const trace = flags.bool('debug') ? (line: string) => environment.err(`${line}\n`) : undefined;
+  const daemon = new Daemon(socketPath(flags.text('state-dir'), environment.environment), trace);
+  await command.run({ ...environment, args: positional, flags, daemon });
 }

@@ -51,50 +51,50 @@ const TRUE = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
 const FALSE = new Set(['0', 'f', 'F', 'false', 'FALSE', 'False']);
 
 /**
- * Parses arguments like Go's pflag: flags and other arguments in any order, `--name value`, `--name=value`, `-n
- * value`, `-nvalue`, `-abc` for several bools, and `--` before arguments that are not flags.
+ * Parses arguments like Go's pflag: flags and positional arguments in any order, `--name value`, `--name=value`,
+ * `-n value`, `-nvalue`, `-abc` for several bools, and `--` before arguments that are not flags.
  * @throws CommandError with pflag's message, e.g. `unknown flag: --x`, `flag needs an argument: --cert`
  */
-export function parseFlags(words: readonly string[], declared: readonly Flag[]): ParsedWords {
+export function parseFlags(argv: readonly string[], declared: readonly Flag[]): ParsedWords {
   const positional: string[] = [];
   const given = new Map<string, string[]>();
-  const rest = [...words];
+  const remaining = [...argv];
   const set = (flag: Flag, value: string) => {
-    const problem = valueProblem(flag, value);
+    const problem = findValueProblem(flag, value);
     if (problem !== null) {
-      const spelled = flag.shorthand === undefined ? `--${flag.name}` : `-${flag.shorthand}, --${flag.name}`;
-      throw new CommandError(`invalid argument ${goQuote(value)} for ${goQuote(spelled)} flag: ${problem}`);
+      const flagName = flag.shorthand === undefined ? `--${flag.name}` : `-${flag.shorthand}, --${flag.name}`;
+      throw new CommandError(`invalid argument ${goQuote(value)} for ${goQuote(flagName)} flag: ${problem}`);
     }
     given.set(flag.name, [...(given.get(flag.name) ?? []), value]);
   };
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    if (word === '--') {
-      positional.push(...rest);
+  for (let argument = remaining.shift(); argument !== undefined; argument = remaining.shift()) {
+    if (argument === '--') {
+      positional.push(...remaining);
       break;
     }
-    if (!word.startsWith('-') || word === '-') positional.push(word);
-    else if (word.startsWith('--')) parseLong(word, declared, rest, set);
-    else parseShort(word, declared, rest, set);
+    if (!argument.startsWith('-') || argument === '-') positional.push(argument);
+    else if (argument.startsWith('--')) parseLong(argument, declared, remaining, set);
+    else parseShort(argument, declared, remaining, set);
   }
   return { positional, flags: new FlagValues(declared, given) };
 }
 
 type Assign = (flag: Flag, value: string) => void;
 
-function parseLong(word: string, declared: readonly Flag[], rest: string[], set: Assign): void {
-  const [, name = '', value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(word) ?? [];
-  if (name === '' || name.startsWith('-')) throw new CommandError(`bad flag syntax: ${word}`);
+function parseLong(argument: string, declared: readonly Flag[], remaining: string[], set: Assign): void {
+  const [, name = '', value] = /^--([^=]*)(?:=([\s\S]*))?$/.exec(argument) ?? [];
+  if (name === '' || name.startsWith('-')) throw new CommandError(`bad flag syntax: ${argument}`);
   const flag = declared.find((candidate) => candidate.name === name);
   if (flag === undefined) throw new CommandError(`unknown flag: --${name}`);
   if (value !== undefined) return set(flag, value);
   if (flag.kind === 'bool') return set(flag, 'true');
-  const next = rest.shift();
+  const next = remaining.shift();
   if (next === undefined) throw new CommandError(`flag needs an argument: --${name}`);
   set(flag, next);
 }
 
-function parseShort(word: string, declared: readonly Flag[], rest: string[], set: Assign): void {
-  for (let letters = word.slice(1); letters !== '';) {
+function parseShort(argument: string, declared: readonly Flag[], remaining: string[], set: Assign): void {
+  for (let letters = argument.slice(1); letters !== '';) {
     const letter = String.fromCodePoint(letters.codePointAt(0) ?? 0);
     const flag = declared.find((candidate) => candidate.shorthand === letter);
     if (flag === undefined) {
@@ -108,21 +108,21 @@ function parseShort(word: string, declared: readonly Flag[], rest: string[], set
       continue;
     }
     if (after !== '') return set(flag, after);
-    const next = rest.shift();
+    const next = remaining.shift();
     if (next === undefined) throw new CommandError(`flag needs an argument: ${goQuoteRune(letter)} in -${letters}`);
     return set(flag, next);
   }
 }
 
-function valueProblem(flag: Flag, value: string): string | null {
-  const wrong = (parser: string) => `strconv.${parser}: parsing ${goQuote(value)}: invalid syntax`;
+function findValueProblem(flag: Flag, value: string): string | null {
+  const syntaxError = (parser: string) => `strconv.${parser}: parsing ${goQuote(value)}: invalid syntax`;
   switch (flag.kind) {
     case 'bool':
-      return TRUE.has(value) || FALSE.has(value) ? null : wrong('ParseBool');
+      return TRUE.has(value) || FALSE.has(value) ? null : syntaxError('ParseBool');
     case 'integer':
-      return /^[-+]?\d+$/.test(value) ? null : wrong('ParseInt');
+      return /^[-+]?\d+$/.test(value) ? null : syntaxError('ParseInt');
     case 'decimal':
-      return /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(value) ? null : wrong('ParseFloat');
+      return /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(value) ? null : syntaxError('ParseFloat');
     case 'text':
     case 'list':
       return null;
@@ -130,18 +130,18 @@ function valueProblem(flag: Flag, value: string): string | null {
 }
 
 /**
- * Positions of the arguments that are neither flags nor values of flags, before any `--`. They are used to find
- * the command. Like cobra, this does not report unknown flags; {@link parseFlags} does so later.
+ * Yields the indexes of the positional arguments before any `--`, which are used to find the command. Like cobra, this
+ * does not report unknown flags; {@link parseFlags} does so later.
  */
-export function* plainWords(words: readonly string[], declared: readonly Flag[]): Generator<number> {
+export function* plainWords(argv: readonly string[], declared: readonly Flag[]): Generator<number> {
   const isBool = (matches: (flag: Flag) => boolean) => declared.some((flag) => matches(flag) && flag.kind === 'bool');
-  for (let index = 0; index < words.length; index++) {
-    const word = words[index] ?? '';
-    if (word === '--') return;
-    if (word.startsWith('--') && !word.includes('=')) {
-      if (!isBool((flag) => flag.name === word.slice(2))) index++;
-    } else if (word.startsWith('-') && word.length === 2) {
-      if (!isBool((flag) => flag.shorthand === word.slice(1))) index++;
-    } else if (word !== '' && !word.startsWith('-')) yield index;
+  for (let index = 0; index < argv.length; index++) {
+    const argument = argv[index] ?? '';
+    if (argument === '--') return;
+    if (argument.startsWith('--') && !argument.includes('=')) {
+      if (!isBool((flag) => flag.name === argument.slice(2))) index++;
+    } else if (argument.startsWith('-') && argument.length === 2) {
+      if (!isBool((flag) => flag.shorthand === argument.slice(1))) index++;
+    } else if (argument !== '' && !argument.startsWith('-')) yield index;
   }
 }

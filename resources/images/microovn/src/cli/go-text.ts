@@ -34,7 +34,7 @@ export function goQuoteRune(character: string): string {
   return character === "'" ? "'\\''" : `'${goQuote(character).slice(1, -1).replace('\\"', '"')}'`;
 }
 
-/** Formats a time like Go, e.g. `2036-06-22 13:37:19 +0000 UTC`; `null` is Go's zero time. Milliseconds since 1970. */
+/** Formats a time (milliseconds since 1970) like Go, e.g. `2036-06-22 13:37:19 +0000 UTC`; `null` is Go's zero time. */
 export function goTime(time: number | null): string {
   return `${rfc3339(time).slice(0, 19).replace('T', ' ')} +0000 UTC`;
 }
@@ -45,9 +45,9 @@ export function rfc3339(time: number | null): string {
   return new Date(time).toISOString().replace(/\.?0*Z$/, 'Z');
 }
 
-/** The prefix of Go's log package, local time: `2026/11/20 14:13:45 `. */
+/** Formats the prefix of Go's log package, in local time: `2026/11/20 14:13:45 `. */
 export function goLogPrefix(time: Date): string {
-  const two = (value: number) => String(value).padStart(2, '0');
-  const date = `${String(time.getFullYear())}/${two(time.getMonth() + 1)}/${two(time.getDate())}`;
-  return `${date} ${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())} `;
+  const padTwo = (value: number) => String(value).padStart(2, '0');
+  const date = `${String(time.getFullYear())}/${padTwo(time.getMonth() + 1)}/${padTwo(time.getDate())}`;
+  return `${date} ${padTwo(time.getHours())}:${padTwo(time.getMinutes())}:${padTwo(time.getSeconds())} `;
 }

@@ -13,18 +13,18 @@ export const GLOBAL_FLAGS: readonly Flag[] = [
 /** A command with its parent commands, e.g. `microovn`, `cluster`, `add`. */
 export type CommandPath = readonly [Command, ...Command[]];
 
-/** The full name of a command: `microovn cluster add`. */
+/** Returns the full name of a command, e.g. `microovn cluster add`. */
 export function spelled(path: CommandPath): string {
   return path.map((command) => command.name).join(' ');
 }
 
-/** The output of `--help`. */
+/** Formats the output of `--help`, in the layout of Go's cobra. */
 export function helpText(path: CommandPath): string {
   const command = path.at(-1) ?? path[0];
   return `${command.long ?? command.short}\n\n${usageText(path)}`;
 }
 
-/** The part of the help from `Usage:` on. */
+/** Formats the part of the help from `Usage:` on. */
 export function usageText(path: CommandPath): string {
   const command = path.at(-1) ?? path[0];
   const lines = ['Usage:'];
@@ -37,10 +37,10 @@ export function usageText(path: CommandPath): string {
     lines.push(`  ${spelled(path)} [command]`, '', 'Available Commands:');
     lines.push(...commands.map(({ name, short }) => `  ${name.padEnd(width)} ${short}`));
   }
-  const own = command.flags ?? [];
+  const commandFlags = command.flags ?? [];
   if (path.length === 1) lines.push('', 'Flags:', ...flagLines(GLOBAL_FLAGS));
   else {
-    if (own.length > 0) lines.push('', 'Flags:', ...flagLines(own));
+    if (commandFlags.length > 0) lines.push('', 'Flags:', ...flagLines(commandFlags));
     lines.push('', 'Global Flags:', ...flagLines(GLOBAL_FLAGS));
   }
   if (commands.length > 0) {
@@ -52,11 +52,11 @@ export function usageText(path: CommandPath): string {
 function flagLines(flags: readonly Flag[]): string[] {
   const kinds = { bool: '', text: ' string', list: ' string', integer: ' int', decimal: ' float' };
   const rows = flags.map((flag) => {
-    const [, named] = /`([^`]+)`/.exec(flag.usage) ?? [];
+    const [, valueName] = /`([^`]+)`/.exec(flag.usage) ?? [];
     const short = flag.shorthand === undefined ? '    ' : `-${flag.shorthand}, `;
     const fallback = ['', '0', undefined].includes(flag.fallback) ? '' : ` (default ${flag.fallback ?? ''})`;
     return {
-      left: `  ${short}--${flag.name}${named === undefined ? kinds[flag.kind] : ` ${named}`}`,
+      left: `  ${short}--${flag.name}${valueName === undefined ? kinds[flag.kind] : ` ${valueName}`}`,
       right: flag.usage.replaceAll('`', '') + fallback,
     };
   });

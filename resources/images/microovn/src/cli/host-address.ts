@@ -8,15 +8,18 @@ export interface HostInterface {
 }
 
 /**
- * The default address of MicroOVN: the first global unicast address of the first interface that has one,
- * in the kernel's order. `null` if there is none.
+ * Finds MicroOVN's default listen address: the first global unicast address of the first interface that has one, in the
+ * kernel's order. Returns `null` if there is none.
  */
 export function firstGlobalAddress(interfaces: readonly HostInterface[]): string | null {
   const ordered = [...interfaces].sort((left, right) => left.index - right.index);
   return ordered.flatMap(({ addresses }) => addresses).find(isGlobalUnicast) ?? null;
 }
 
-/** Neither loopback, link-local, multicast, broadcast nor unspecified; private addresses count (Go's net package). */
+/**
+ * Checks that an address is not loopback, link-local, multicast, broadcast or unspecified. As in Go's net package,
+ * private addresses count as global.
+ */
 function isGlobalUnicast(address: string): boolean {
   if (isIPv4(address)) {
     const [first = 0, second = 0] = address.split('.').map(Number);
@@ -25,17 +28,17 @@ function isGlobalUnicast(address: string): boolean {
   return isIPv6(address) && !/^(::1?$|fe[89ab]|ff)/i.test(address);
 }
 
-/** The problem with an IP address that a user typed, or `null`. */
+/** Validates an IP address that a user typed, and returns the problem or `null`. */
 export function addressProblem(address: string): string | null {
   return isIPv4(address) || isIPv6(address) ? null : `${JSON.stringify(address)} is not an IP address`;
 }
 
-/** An address with the daemon's port, IPv6 in brackets: `172.30.0.11:6686`. */
+/** Appends the daemon's port to an address, with IPv6 in brackets: `172.30.0.11:6686`. */
 export function withDaemonPort(address: string): string {
   return `${isIPv6(address) ? `[${address}]` : address}:${String(DAEMON_PORT)}`;
 }
 
-/** The address of `ip:port`, without brackets. */
+/** Returns the address of `ip:port`, without brackets. */
 export function withoutPort(address: string): string {
   return address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 }

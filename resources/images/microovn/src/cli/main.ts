@@ -2,12 +2,12 @@ import { dispatch } from './dispatch.ts';
 import { program } from './program.ts';
 import { processSurroundings } from './surroundings.ts';
 
-// A closed pipe is not an error, e.g. in `microovn cluster list | head -1`.
+// The entry point of the `microovn` command. A closed pipe is not an error, e.g. in `microovn cluster list | head -1`.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
 });
-const here = processSurroundings();
-void dispatch(program, process.argv.slice(2), here).then((code) => {
+const environment = processSurroundings();
+void dispatch(program, process.argv.slice(2), environment).then((code) => {
   process.exitCode = code;
-  here.close();
+  environment.close();
 });

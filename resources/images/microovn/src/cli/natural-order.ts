@@ -1,6 +1,6 @@
 /**
- * Compares names in natural order: numbers by their value, the rest by code point, so `n2` comes before `n10`.
- * For `Array.sort`. Equal values with more leading zeros come later.
+ * Compares names in natural order, for `Array.sort`: numbers by their value and the rest by code point, so `n2` comes
+ * before `n10`. Of equal numbers, the one with more leading zeros comes later.
  */
 export function naturalOrder(left: string, right: string): number {
   const lefts = left.match(/\d+|\D+/g) ?? [];

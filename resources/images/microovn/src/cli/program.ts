@@ -8,7 +8,7 @@ import { disable, enable } from './commands/services.ts';
 import { status } from './commands/status.ts';
 import { waitready } from './commands/waitready.ts';
 
-/** The program `microovn`: its commands in the order of the help. */
+/** The root command of Quorate's imitation of `microovn`, with its subcommands in the order of the help. */
 export const program: Command = {
   name: 'microovn',
   short: 'OVN as a cluster',

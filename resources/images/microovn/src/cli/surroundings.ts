@@ -3,7 +3,10 @@ import { hostname, networkInterfaces } from 'node:os';
 import type { Surroundings } from './command.ts';
 import { firstGlobalAddress } from './host-address.ts';
 
-/** Input, output and environment of this process. `close` closes stdin, so that the process can end. */
+/**
+ * Creates the real input, output and environment for a `microovn` command. `close` closes stdin, so that the process
+ * can exit.
+ */
 export function processSurroundings(): Surroundings & { close(): void } {
   const input = lineReader();
   return {
@@ -20,11 +23,11 @@ export function processSurroundings(): Surroundings & { close(): void } {
   };
 }
 
-/** Opens stdin only when it is needed, because an open stdin keeps the process running. */
+/** Creates a reader that opens stdin only when it is needed, because an open stdin keeps the process running. */
 function lineReader() {
   let chunks: AsyncIterator<unknown> | null = null;
   let pending = '';
-  const more = async () => {
+  const readChunk = async () => {
     chunks ??= process.stdin.setEncoding('utf8')[Symbol.asyncIterator]();
     const { done, value } = await chunks.next();
     if (!done) pending += String(value);
@@ -37,11 +40,11 @@ function lineReader() {
   };
   return {
     readLine: async () => {
-      while (!pending.includes('\n')) if (!(await more())) return pending === '' ? null : take(pending.length);
+      while (!pending.includes('\n')) if (!(await readChunk())) return pending === '' ? null : take(pending.length);
       return take(pending.indexOf('\n') + 1).replace(/\r?\n$/, '');
     },
     readAll: async () => {
-      while (await more());
+      while (await readChunk());
       return take(pending.length);
     },
     close: () => {
@@ -51,8 +54,8 @@ function lineReader() {
 }
 
 /**
- * A node has two networks, and the variable QUORATE_MGMT contains the address to use. Otherwise the order of
- * the interfaces would decide, which changes when a network is disconnected and reconnected.
+ * Returns the node's management address from QUORATE_MGMT, or else MicroOVN's default. A node has two networks, and the
+ * default depends on the order of the interfaces, which changes when a network is disconnected and reconnected.
  */
 function hostAddress(): string | null {
   const interfaces = Object.entries(networkInterfaces()).map(([name, addresses = []]) => ({
@@ -60,8 +63,8 @@ function hostAddress(): string | null {
     addresses: addresses.map(({ address }) => address),
   }));
   const management = process.env['QUORATE_MGMT']?.replace(/\/.*$/, '');
-  const known = interfaces.flatMap(({ addresses }) => addresses);
-  return known.find((address) => address === management) ?? firstGlobalAddress(interfaces);
+  const allAddresses = interfaces.flatMap(({ addresses }) => addresses);
+  return allAddresses.find((address) => address === management) ?? firstGlobalAddress(interfaces);
 }
 
 function interfaceIndex(name: string): number {

@@ -12,17 +12,17 @@ export function framed(table: Table): string {
   const widths = columnWidths(table);
   const rule = `+${widths.map((width) => '-'.repeat(width + 2)).join('+')}+\n`;
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`;
-  const rows = table.rows.map((row) => line(row.map((cell, column) => left(cell, widths[column] ?? 0))) + rule);
+  const rows = table.rows.map((row) => line(row.map((cell, column) => alignLeft(cell, widths[column] ?? 0))) + rule);
   return rule + line(table.header.map((cell, column) => centre(cell, widths[column] ?? 0))) + rule + rows.join('');
 }
 
-/** The same without lines: two spaces before, between and after the columns. */
+/** Formats a table without lines, with two spaces before, between and after the columns. */
 export function compact(table: Table): string {
   const widths = columnWidths(table);
   const line = (cells: readonly string[]) => `  ${cells.join('  ')}  \n`;
   return (
     line(table.header.map((cell, column) => centre(cell, widths[column] ?? 0))) +
-    table.rows.map((row) => line(row.map((cell, column) => left(cell, widths[column] ?? 0)))).join('')
+    table.rows.map((row) => line(row.map((cell, column) => alignLeft(cell, widths[column] ?? 0)))).join('')
   );
 }
 
@@ -43,7 +43,7 @@ function width(text: string): number {
   return [...text].length;
 }
 
-function left(text: string, columns: number): string {
+function alignLeft(text: string, columns: number): string {
   return text + ' '.repeat(columns - width(text));
 }
 

@@ -11,10 +11,11 @@ import { secretHash } from './token.ts';
 import { dnsNames } from './x509.ts';
 
 /**
- * Accepts a node that knows the secret of a token. Uses up the token and adds the member in one transaction, so
- * that a token only works once, and at most three members get `central`, even if several join at the same time.
- * @param certificate the certificate that the node has presented. It identifies the node from now on
- * @throws Refusal with MicroOVN's message, e.g. `CoreTokenRecord not found`, `Token expired`
+ * Admits a node to the MicroOVN cluster if it presents the secret of a join token. The token is consumed and the member
+ * added in one transaction, so that a token works only once, and at most three members get `central` even if several
+ * join at the same time.
+ * @param certificate the certificate that the node presented, which identifies it from then on
+ * @throws DaemonApiError with MicroOVN's message, e.g. `CoreTokenRecord not found`, `Token expired`
  */
 export async function acceptJoin(
   member: LocalMember,
@@ -47,7 +48,7 @@ export async function acceptJoin(
     throw error;
   }
   const snapshot = await member.database.when(
-    (now) => (now.members.some(({ name }) => name === request.name) ? now : null),
+    (current) => (current.members.some(({ name }) => name === request.name) ? current : null),
     10_000,
     'context deadline exceeded',
   );

@@ -10,16 +10,19 @@ import { unixctl } from './streams.ts';
 import * as supervisor from './supervisor.ts';
 import { log } from './log.ts';
 
-/** Port for Raft between the voters, and for members without a copy of the database. */
+/** The ports for Raft between the voters, and for members that access the database as clients. */
 const RAFT_PORT = 6645;
 export const CLIENT_PORT = 6646;
 
 const SCHEMA = '/usr/share/microovn/microovn.ovsschema';
 
-/** The server of the cluster database on this node: with a vote, a copy without a vote, or none. */
+/**
+ * The mode of this node's server of the cluster database: a Raft voter, a non-voting replica (an OVSDB relay), or no
+ * server.
+ */
 export type ServerMode = 'raft' | 'relay' | 'none';
 
-/** A server in the list of the cluster. */
+/** A server in the Raft cluster's membership. */
 interface RaftServer {
   /** Short id as printed, e.g. `a8c0`. */
   readonly id: string;
@@ -27,13 +30,16 @@ interface RaftServer {
   readonly isSelf: boolean;
 }
 
-/** The node's own server of the cluster database (unit `cluster`). Its methods must not be called at the same time. */
+/**
+ * Controls this node's `ovsdb-server` for MicroOVN's own cluster database (the runit service `cluster`). Its methods
+ * must not be called concurrently.
+ */
 export class ClusterServer {
   constructor(private readonly paths: Paths) {}
 
   get mode(): ServerMode {
     if (!existsSync(this.paths.databaseMode)) return 'none';
-    return this.#serves().startsWith('relay:') ? 'relay' : 'raft';
+    return this.#readDatabaseSpec().startsWith('relay:') ? 'relay' : 'raft';
   }
 
   /** Creates a new database with this node as its only voter, and waits until the server is ready. */
@@ -45,7 +51,7 @@ export class ClusterServer {
   }
 
   /**
-   * Becomes a further voter. Returns when the copy is up to date.
+   * Joins the Raft cluster as a voter. Returns when the replica is up to date.
    * @param others daemon addresses of the existing voters
    */
   async join(address: string, others: readonly string[]): Promise<void> {
@@ -55,20 +61,20 @@ export class ClusterServer {
     await run('ovsdb-tool', ['join-cluster', databaseFile, DATABASE_NAME, raftAddress(address), ...remotes]);
     await this.#serve(databaseFile);
     await this.connected(20_000);
-    // A member that has lost its copy is still listed with its old server, whose vote would count.
+    // A member that has lost its replica is still listed with its old server, which would count towards the quorum.
     await this.#kickAll(({ address: at, isSelf }) => at === raftAddress(address) && !isSelf);
   }
 
-  /** Serves a copy without a vote. Does nothing if it already does. `voters` are daemon addresses. */
+  /** Runs the server as a non-voting relay of the voters, unless it already does. `voters` are daemon addresses. */
   async relay(voters: readonly string[]): Promise<void> {
     const remotes = voters.map((voter) => `ssl:${bracketed(bareAddress(voter))}:${CLIENT_PORT}`);
-    const serves = `relay:${DATABASE_NAME}:${remotes.join(',')}`;
-    if (this.mode === 'relay' && this.#serves() === serves) return;
+    const databaseSpec = `relay:${DATABASE_NAME}:${remotes.join(',')}`;
+    if (this.mode === 'relay' && this.#readDatabaseSpec() === databaseSpec) return;
     await this.stop();
-    await this.#serve(serves);
+    await this.#serve(databaseSpec);
   }
 
-  /** Gives up the vote and deletes the copy, even if the others do not respond in time. */
+  /** Leaves the Raft cluster and deletes the replica, even if the others do not respond in time. */
   async leave(): Promise<void> {
     if (this.mode === 'raft') {
       try {
@@ -81,7 +87,7 @@ export class ClusterServer {
     await this.stop();
   }
 
-  /** Stops the server and deletes the copy. */
+  /** Stops the server and deletes the replica. */
   async stop(): Promise<void> {
     if (supervisor.isEnabled('cluster')) await supervisor.stop('cluster');
     this.#clear();
@@ -101,17 +107,17 @@ export class ClusterServer {
     return this.#kickAll((server) => server.address === address);
   }
 
-  /** Raft addresses of all servers according to the one on this node, e.g. `ssl:172.28.31.11:6645`. */
+  /** Lists the Raft addresses of all servers as this node's server knows them, e.g. `ssl:172.28.31.11:6645`. */
   async servers(): Promise<readonly string[]> {
-    return (await this.#listed()).map(({ address }) => address);
+    return (await this.#listServers()).map(({ address }) => address);
   }
 
-  /** Waits until the server is connected to a majority. `limit` in milliseconds. */
-  connected(limit: number): Promise<void> {
-    return untilServer(this.paths.databaseSocket, DATABASE_NAME, 'connected', limit);
+  /** Waits until the server is connected to a majority. */
+  connected(timeoutMs: number): Promise<void> {
+    return untilServer(this.paths.databaseSocket, DATABASE_NAME, 'connected', timeoutMs);
   }
 
-  /** Whether the server is connected to a majority. */
+  /** Checks whether the server is connected to a majority. */
   async isConnected(): Promise<boolean> {
     try {
       return (await serverState(this.paths.databaseSocket, DATABASE_NAME)) === 'connected';
@@ -121,7 +127,7 @@ export class ClusterServer {
   }
 
   async #kickAll(matches: (server: RaftServer) => boolean): Promise<void> {
-    for (const { id } of (await this.#listed()).filter(matches)) {
+    for (const { id } of (await this.#listServers()).filter(matches)) {
       try {
         await unixctl(this.paths.databaseControl, 'cluster/kick', [DATABASE_NAME, id]);
       } catch (error) {
@@ -131,7 +137,7 @@ export class ClusterServer {
     }
   }
 
-  async #listed(): Promise<readonly RaftServer[]> {
+  async #listServers(): Promise<readonly RaftServer[]> {
     return serversOf(await unixctl(this.paths.databaseControl, 'cluster/status', [DATABASE_NAME]));
   }
 
@@ -140,7 +146,7 @@ export class ClusterServer {
     await supervisor.start('cluster');
   }
 
-  #serves(): string {
+  #readDatabaseSpec(): string {
     return /^DATABASE='(.*)'$/m.exec(readFileSync(this.paths.databaseMode, 'utf8'))?.[1] ?? '';
   }
 
@@ -153,12 +159,14 @@ export class ClusterServer {
   }
 }
 
-/** @param address of the daemon, `ip:6686` */
+/** Returns a member's Raft address. @param address the daemon's address, `ip:6686` */
 export function raftAddress(address: string): string {
   return `ssl:${bracketed(bareAddress(address))}:${RAFT_PORT}`;
 }
 
-/** The section `Servers:` of `cluster/status`, whose lines read `    a8c0 (a8c0 at ssl:172.28.31.11:6645) (self)`. */
+/**
+ * Parses the section `Servers:` of `cluster/status`, whose lines read `a8c0 (a8c0 at ssl:172.28.31.11:6645) (self)`.
+ */
 export function serversOf(status: string): readonly RaftServer[] {
   const lines = status.matchAll(/^ {4}([0-9a-f]{4}) \([0-9a-f]{4} at ([^)]+)\)( \(self\))?/gm);
   return [...lines].map(([, id = '', address = '', self]) => ({ id, address, isSelf: self !== undefined }));

@@ -1,16 +1,17 @@
 import { execFile } from 'node:child_process';
 
 /**
- * Runs a program of `/usr/bin` and returns its output. The wrappers for users would load certificates for each call.
- * @param timeout milliseconds, after which it is killed
+ * Runs a program in `/usr/bin` and returns its output. The wrappers that users run are bypassed, because they load
+ * certificates for each call.
+ * @param timeoutMs the time after which the program is killed
  * @throws Error with the program's message if its exit code is not 0
  */
-export function run(program: string, args: readonly string[], timeout = 10_000): Promise<string> {
+export function run(program: string, args: readonly string[], timeoutMs = 10_000): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(
       `/usr/bin/${program}`,
       [...args],
-      { timeout, killSignal: 'SIGKILL', encoding: 'utf8' },
+      { timeout: timeoutMs, killSignal: 'SIGKILL', encoding: 'utf8' },
       (error, stdout, stderr) => {
         if (error === null) resolve(stdout);
         else reject(new Error(`${program}: ${stderr.trim() || stdout.trim() || error.message}`));

@@ -28,11 +28,11 @@ import { encodeToken, newSecret, secretHash } from './token.ts';
 import { caDefect, fingerprint } from './x509.ts';
 import { log } from './log.ts';
 
-const STATUS_LIMIT = 3000;
-const PEER_LIMIT = 30_000;
+const STATUS_TIMEOUT_MS = 3000;
+const PEER_TIMEOUT_MS = 30_000;
 
-/** What the handlers use of the `Daemon` that serves them. */
-interface Controlled {
+/** The part of the `Daemon` that the handlers use. */
+interface ControlledDaemon {
   member(): NodeMember;
   formed(): NodeMember;
   ready(): Ready;
@@ -40,8 +40,8 @@ interface Controlled {
   removed(): void;
 }
 
-/** The handlers for the `microovn` command on this node. */
-export function controlHandlers(daemon: Controlled): ApiHandlers {
+/** Creates the handlers for the daemon's control socket, which serve the `microovn` command on this node. */
+export function controlHandlers(daemon: ControlledDaemon): ApiHandlers {
   const member = () => daemon.member();
   return {
     'POST /core/control': async ({ body }) => {
@@ -51,8 +51,8 @@ export function controlHandlers(daemon: Controlled): ApiHandlers {
     'GET /core/1.0/ready': () => Promise.resolve(daemon.ready()),
     'GET /core/1.0/cluster': () => listMembers(member()),
     'DELETE /core/1.0/cluster/:name': async ({ params, query }) => {
-      const here = daemon.formed();
-      const hasLeft = await removeMember(here, params.name, query.force === 'true');
+      const localMember = daemon.formed();
+      const hasLeft = await removeMember(localMember, params.name, query.force === 'true');
       if (hasLeft) daemon.removed();
       return null;
     },
@@ -62,16 +62,20 @@ export function controlHandlers(daemon: Controlled): ApiHandlers {
       return members.map(({ name, address, services }) => ({ name, address, services }));
     },
     'PUT /1.0/service/:name': ({ params, query }) =>
-      onTarget(member(), query.target, 'PUT', `/1.0/service/${params.name}`, (here) => here.enable(params.name)),
+      changeServiceOnTarget(member(), query.target, 'PUT', `/1.0/service/${params.name}`, (localMember) =>
+        localMember.enable(params.name),
+      ),
     'DELETE /1.0/service/:name': ({ params, query }) => {
-      const last = query.allowDisableLastCentral === 'true';
-      const path = `/1.0/service/${params.name}${last ? '?allowDisableLastCentral=true' : ''}`;
-      return onTarget(member(), query.target, 'DELETE', path, (here) => here.disable(params.name, last));
+      const allowsLast = query.allowDisableLastCentral === 'true';
+      const path = `/1.0/service/${params.name}${allowsLast ? '?allowDisableLastCentral=true' : ''}`;
+      return changeServiceOnTarget(member(), query.target, 'DELETE', path, (localMember) =>
+        localMember.disable(params.name, allowsLast),
+      );
     },
     'GET /1.0/certificates': async () => {
-      const here = member();
-      const { config } = await here.database.ready();
-      return here.pki.list(await here.certificateNames(), config.get(configKey.caAutoRenew) === 'yes');
+      const localMember = member();
+      const { config } = await localMember.database.ready();
+      return localMember.pki.list(await localMember.certificateNames(), config.get(configKey.caAutoRenew) === 'yes');
     },
     'PUT /1.0/certificates/:name': ({ params }) => reissue(member(), params.name),
     'PUT /1.0/ca': ({ body }) => setAuthority(member(), body),
@@ -80,36 +84,36 @@ export function controlHandlers(daemon: Controlled): ApiHandlers {
       return { value: config.get(checkKey(query.key)) ?? null };
     },
     'PUT /1.0/config': async ({ body }) => {
-      const here = member();
+      const localMember = member();
       const key = checkKey(body.key);
       const problem = centralAddressesProblem(body.value, (text) => isIP(text) !== 0);
       if (problem !== null) throw new Refusal(400, `configuration for key '${key}' not valid: ${problem}`);
-      await here.database.change(() => [deleteConfig(key), insertConfig(key, body.value)]);
+      await localMember.database.change(() => [deleteConfig(key), insertConfig(key, body.value)]);
       return null;
     },
     'DELETE /1.0/config': async ({ query }) => {
-      const here = member();
+      const localMember = member();
       const key = checkKey(query.key);
-      await here.database.change(() => [deleteConfig(key)]);
+      await localMember.database.change(() => [deleteConfig(key)]);
       return null;
     },
     'GET /1.0/ovsdb/schema/:database/active': async ({ params }) => {
-      const here = member();
-      const centrals = centralAddresses(await here.database.ready());
-      return { version: await here.services.activeSchema(params.database, centrals) };
+      const localMember = member();
+      const centrals = centralAddresses(await localMember.database.ready());
+      return { version: await localMember.services.activeSchema(params.database, centrals) };
     },
     'GET /1.0/ovsdb/schema/:database/expected/all': async ({ params }) => {
-      const here = member();
-      const { members } = await here.database.ready();
-      return Promise.all(members.map((other) => expectedOf(here, other, params.database)));
+      const localMember = member();
+      const { members } = await localMember.database.ready();
+      return Promise.all(members.map((other) => getExpectedSchema(localMember, other, params.database)));
     },
   };
 }
 
-async function listMembers(here: NodeMember): Promise<readonly ClusterMember[]> {
+async function listMembers(localMember: NodeMember): Promise<readonly ClusterMember[]> {
   let snapshot: Snapshot;
   try {
-    snapshot = await here.database.ready();
+    snapshot = await localMember.database.ready();
   } catch (error) {
     throw new Refusal(500, `Failed to get cluster members: ${wordsOf(error)}`);
   }
@@ -122,17 +126,20 @@ async function listMembers(here: NodeMember): Promise<readonly ClusterMember[]> 
       schemaInternalVersion: other.schemaInternal,
       schemaExternalVersion: other.schemaExternal,
       lastHeartbeat: other.lastHeartbeat,
-      status: await statusOf(here, other),
+      status: await getMemberStatus(localMember, other),
       extensions: other.extensions,
     })),
   );
 }
 
-async function statusOf(here: NodeMember, other: Member): Promise<MemberStatus> {
-  return (await here.answers(other, STATUS_LIMIT)) ? 'ONLINE' : 'UNREACHABLE';
+async function getMemberStatus(localMember: NodeMember, other: Member): Promise<MemberStatus> {
+  return (await localMember.answers(other, STATUS_TIMEOUT_MS)) ? 'ONLINE' : 'UNREACHABLE';
 }
 
-async function issueToken(here: NodeMember, body: { name: string; expireAfterSeconds: number }): Promise<string> {
+async function issueToken(
+  localMember: NodeMember,
+  body: { name: string; expireAfterSeconds: number },
+): Promise<string> {
   const { name, expireAfterSeconds: seconds } = body;
   const problem = memberNameProblem(name);
   if (problem !== null) throw new Refusal(400, `Token name "${name}" is not a valid FQDN: ${problem}`);
@@ -140,7 +147,7 @@ async function issueToken(here: NodeMember, body: { name: string; expireAfterSec
   const now = Date.now();
   const row = { name, secret_hash: secretHash(secret), expires: seconds === 0 ? 0 : Math.ceil(now + seconds * 1000) };
   try {
-    await here.database.transact([purgeTokens(now), { op: 'insert', table: 'Token', row }]);
+    await localMember.database.transact([purgeTokens(now), { op: 'insert', table: 'Token', row }]);
   } catch (error) {
     if (!(error instanceof TransactionError) || error.kind !== 'unique') throw error;
     throw new Refusal(
@@ -148,46 +155,50 @@ async function issueToken(here: NodeMember, body: { name: string; expireAfterSec
       'Failed to create "core_token_records" entry: UNIQUE constraint failed: core_token_records.name',
     );
   }
-  const { members } = await here.database.ready();
+  const { members } = await localMember.database.ready();
   return encodeToken({
     secret,
-    fingerprint: fingerprint(here.identity.cluster.certificate),
+    fingerprint: fingerprint(localMember.identity.cluster.certificate),
     join_addresses: members.map((member) => member.address),
   });
 }
 
-async function onTarget(
-  here: NodeMember,
+/** Changes a service on the target member: locally if that is this member, and otherwise by forwarding the request. */
+async function changeServiceOnTarget(
+  localMember: NodeMember,
   target: string | undefined,
   method: 'PUT' | 'DELETE',
   path: string,
   local: (member: NodeMember) => Promise<ServiceChange>,
 ): Promise<ServiceChange> {
-  const { members } = await here.database.ready();
-  if (target === undefined || target === here.identity.name) return local(here);
+  const { members } = await localMember.database.ready();
+  if (target === undefined || target === localMember.identity.name) return local(localMember);
   const other = members.find(({ name }) => name === target);
   if (other === undefined)
     throw new Refusal(
       404,
       `Failed to get cluster member for request target name "${target}": CoreClusterMember not found`,
     );
-  const call = { method, path, connectLimit: STATUS_LIMIT, limit: PEER_LIMIT };
-  return (await here.callMember(other.address, call)) as ServiceChange;
+  const call = { method, path, connectLimit: STATUS_TIMEOUT_MS, limit: PEER_TIMEOUT_MS };
+  return (await localMember.callMember(other.address, call)) as ServiceChange;
 }
 
-async function reissue(here: NodeMember, wanted: (typeof CERTIFICATE_NAMES)[number] | 'all'): Promise<ReissueResult> {
-  const enabled = await here.certificateNames();
-  if (wanted !== 'all' && !enabled.includes(wanted))
+async function reissue(
+  localMember: NodeMember,
+  requested: (typeof CERTIFICATE_NAMES)[number] | 'all',
+): Promise<ReissueResult> {
+  const enabled = await localMember.certificateNames();
+  if (requested !== 'all' && !enabled.includes(requested))
     throw new Refusal(
       400,
-      `can't issue certificate for service '${wanted}', service is not enabled on this member, enabled services: ` +
+      `can't issue certificate for service '${requested}', service is not enabled on this member, enabled services: ` +
         enabled.join(', '),
     );
   const reissued: (typeof CERTIFICATE_NAMES)[number][] = [];
   const failed: (typeof CERTIFICATE_NAMES)[number][] = [];
-  for (const name of wanted === 'all' ? enabled : [wanted]) {
+  for (const name of requested === 'all' ? enabled : [requested]) {
     try {
-      await here.reissue([name]);
+      await localMember.reissue([name]);
       reissued.push(name);
     } catch (error) {
       log(`certificates: ${name}: ${wordsOf(error)}`);
@@ -197,8 +208,12 @@ async function reissue(here: NodeMember, wanted: (typeof CERTIFICATE_NAMES)[numb
   return { reissued, failed };
 }
 
-async function setAuthority(here: NodeMember, given: { certificate: string; key: string } | null): Promise<CaResult> {
-  const snapshot = await here.database.ready();
+/** Replaces the cluster's CA with the given one or a generated one, and reissues the certificates of all members. */
+async function setAuthority(
+  localMember: NodeMember,
+  given: { certificate: string; key: string } | null,
+): Promise<CaResult> {
+  const snapshot = await localMember.database.ready();
   const defect = given === null ? null : caDefect(given);
   const isSame = given !== null && defect === null && isSameCertificate(given.certificate, snapshot);
   if (defect !== null || isSame) {
@@ -206,12 +221,14 @@ async function setAuthority(here: NodeMember, given: { certificate: string; key:
     return { issued: false, hosts: [], errors: [] };
   }
   const authority = given ?? newAuthority();
-  await here.database.change(() => replaceAuthority(authority, given === null));
+  await localMember.database.change(() => replaceAuthority(authority, given === null));
   const errors: string[] = [];
   const hosts = await Promise.all(
     snapshot.members.map(async (other) => {
       try {
-        return [{ host: other.name, services: (await reissueOn(here, other, authority.certificate)).services }];
+        return [
+          { host: other.name, services: (await reissueOnMember(localMember, other, authority.certificate)).services },
+        ];
       } catch (error) {
         errors.push(`${other.name}: ${wordsOf(error)}`);
         return [];
@@ -221,10 +238,14 @@ async function setAuthority(here: NodeMember, given: { certificate: string; key:
   return { issued: true, hosts: hosts.flat(), errors };
 }
 
-async function reissueOn(here: NodeMember, other: Member, certificate: string): Promise<Reissued> {
-  if (other.name === here.identity.name) return reissueAll(here, certificate);
+async function reissueOnMember(localMember: NodeMember, other: Member, certificate: string): Promise<Reissued> {
+  if (other.name === localMember.identity.name) return reissueAll(localMember, certificate);
   const call = { method: 'PUT', path: '/core/internal/certificates', body: { certificate } } as const;
-  return (await here.callMember(other.address, { ...call, connectLimit: STATUS_LIMIT, limit: 15_000 })) as Reissued;
+  return (await localMember.callMember(other.address, {
+    ...call,
+    connectLimit: STATUS_TIMEOUT_MS,
+    limit: 15_000,
+  })) as Reissued;
 }
 
 function isSameCertificate(certificate: string, snapshot: Snapshot): boolean {
@@ -237,16 +258,20 @@ function checkKey(key: string): string {
   return key;
 }
 
-async function expectedOf(here: NodeMember, other: Member, database: 'nb' | 'sb'): Promise<ExpectedSchema> {
-  if (other.name === here.identity.name)
+async function getExpectedSchema(
+  localMember: NodeMember,
+  other: Member,
+  database: 'nb' | 'sb',
+): Promise<ExpectedSchema> {
+  if (other.name === localMember.identity.name)
     return { member: other.name, version: expectedSchema(database), problem: null };
   try {
     const path = `/1.0/ovsdb/schema/${database}/expected`;
-    const call = { method: 'GET', path, connectLimit: STATUS_LIMIT, limit: STATUS_LIMIT } as const;
-    const { version } = (await here.callMember(other.address, call)) as { version: string };
+    const call = { method: 'GET', path, connectLimit: STATUS_TIMEOUT_MS, limit: STATUS_TIMEOUT_MS } as const;
+    const { version } = (await localMember.callMember(other.address, call)) as { version: string };
     return { member: other.name, version, problem: null };
   } catch (error) {
-    const isOld = error instanceof Refusal && error.status === 404;
-    return { member: other.name, version: null, problem: isOld ? 'missing-api' : 'unreachable' };
+    const isMissingApi = error instanceof Refusal && error.status === 404;
+    return { member: other.name, version: null, problem: isMissingApi ? 'missing-api' : 'unreachable' };
   }
 }

@@ -14,16 +14,19 @@ import { restListener, type RestHandler } from './rest.ts';
 import { log } from './log.ts';
 import { runTypedCommand, TYPED_COMMAND } from './typed-command.ts';
 
-/** The daemon of a node. Serves the `microovn` command, before and after the node becomes a member. */
+/**
+ * The MicroOVN daemon (`microovnd`) of a node. It serves the `microovn` command, both before and after the node becomes
+ * a cluster member.
+ */
 export class Daemon {
   #member: NodeMember | null = null;
   /** Whether a bootstrap, join or removal is running. */
   #busy = false;
-  #ending = false;
+  #isExiting = false;
   readonly #startedAt = Date.now();
   #server: Server | null = null;
 
-  /** @param electionTimer of new NB and SB databases, milliseconds */
+  /** @param electionTimer the Raft election timer of new NB and SB databases, in milliseconds */
   constructor(
     private readonly paths: Paths,
     private readonly electionTimer: number,
@@ -45,7 +48,10 @@ export class Daemon {
     await this.#serve();
   }
 
-  /** @throws Refusal 503 if this node is not a member, 409 if others have removed it by force */
+  /**
+   * Returns this node's membership.
+   * @throws DaemonApiError 503 if this node is not a member, 409 if others have removed it by force
+   */
   member(): NodeMember {
     const member = this.formed();
     if (member.isForgotten) throw forgotten(member.identity.name);
@@ -53,8 +59,8 @@ export class Daemon {
   }
 
   /**
-   * Like `member`, but also works if others have removed this node by force.
-   * @throws Refusal 503 if this node is not a member
+   * Like `member`, but works even if others have removed this node by force.
+   * @throws DaemonApiError 503 if this node is not a member
    */
   formed(): NodeMember {
     if (this.#member === null) throw new Refusal(503, DATABASE_TEXT.uninitialised);
@@ -64,8 +70,8 @@ export class Daemon {
   ready(): Ready {
     const member = this.#member;
     if (member === null) return { database: 'uninitialised', name: null, address: null };
-    const isYoung = Date.now() - this.#startedAt < 10_000;
-    const database = member.database.snapshot !== null ? 'online' : isYoung ? 'starting' : 'offline';
+    const hasJustStarted = Date.now() - this.#startedAt < 10_000;
+    const database = member.database.snapshot !== null ? 'online' : hasJustStarted ? 'starting' : 'offline';
     return { database, name: member.identity.name, address: member.identity.address };
   }
 
@@ -92,10 +98,10 @@ export class Daemon {
     }
   }
 
-  /** Called when this node has left its cluster. Ends the process; runit starts a new one. */
+  /** Called when this node has left its cluster. Resets the node and exits, after which runit starts a new daemon. */
   removed(): void {
-    if (this.#ending) return;
-    this.#ending = true;
+    if (this.#isExiting) return;
+    this.#isExiting = true;
     // Wait one turn of the event loop, so that the response is sent first.
     setImmediate(() => {
       this.#member?.close();
@@ -121,10 +127,10 @@ export class Daemon {
   async #serve(): Promise<void> {
     rmSync(this.paths.control, { force: true });
     const routes = controlHandlers(this) as unknown as Readonly<Record<string, RestHandler>>;
-    const rest = restListener(routes);
+    const handleRest = restListener(routes);
     const server = createServer((request, response) => {
       if (request.url === TYPED_COMMAND) void runTypedCommand(request, response);
-      else rest(request, response);
+      else handleRest(request, response);
     });
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);

@@ -8,35 +8,38 @@ import { until } from './until.ts';
 
 export const DATABASE_NAME = 'MicroOVN';
 
-/** A server of the cluster database. */
+/** A server of the cluster database to which a session can be opened. */
 export interface DatabaseSource {
   readonly name: string;
   /** Whether this is the node's own Raft server. Only this one can tell whether the node leads. */
   readonly isLocal: boolean;
-  /** Has its own time limit. */
+  /** Connects to the server, with its own timeout. */
   open(): Promise<Socket>;
 }
 
-/** A session with one server of the cluster database. Follows its contents and its state with monitors. */
+/**
+ * An OVSDB session with one server of MicroOVN's cluster database. It uses monitors to mirror the contents and the
+ * server's Raft state.
+ */
 export class DatabaseSession {
   readonly #server = new Tables();
   readonly #contents = new Tables(setColumns);
   readonly #session: JsonRpcSession;
   #onChange: () => void = () => {};
-  #lastAnswerAt = Date.now();
+  #lastMessageAt = Date.now();
 
   private constructor(
     readonly source: DatabaseSource,
     socket: Socket,
   ) {
-    const stream = textStreamOf(socket, () => (this.#lastAnswerAt = Date.now()));
+    const stream = textStreamOf(socket, () => (this.#lastMessageAt = Date.now()));
     this.#session = new JsonRpcSession(source.name, stream, nodeTimers);
   }
 
   /**
    * Opens a session with a server that is connected to a majority.
-   * @param generation minimum generation of the contents. A server that has just joined is connected before it
-   * is up to date, and using old contents would undo decisions
+   * @param generation the minimum generation of the contents. A server that has just joined is connected before it is
+   *   up to date, and acting on stale contents would undo decisions
    * @throws Error if the server is not connected, or does not respond or catch up in time
    */
   static async open(source: DatabaseSource, generation: number): Promise<DatabaseSession> {
@@ -56,7 +59,7 @@ export class DatabaseSession {
 
   /** Milliseconds since the last message from the server. */
   get silence(): number {
-    return Date.now() - this.#lastAnswerAt;
+    return Date.now() - this.#lastMessageAt;
   }
 
   /** Whether the server is connected to a majority. */
@@ -73,9 +76,9 @@ export class DatabaseSession {
     return snapshotOf(this.#contents);
   }
 
-  /** @throws LabError 'source/silent' after `limit` milliseconds or if the session ends */
-  transact(operations: readonly Operation[], limit: number): Promise<Json> {
-    return this.#session.call('transact', [DATABASE_NAME, ...operations], limit);
+  /** Runs a transaction. @throws LabError 'source/silent' at the timeout, or if the session closes */
+  transact(operations: readonly Operation[], timeoutMs: number): Promise<Json> {
+    return this.#session.call('transact', [DATABASE_NAME, ...operations], timeoutMs);
   }
 
   /** Calls the listener after each change of the contents or of the server's state. */
@@ -92,8 +95,8 @@ export class DatabaseSession {
   }
 
   async #follow(): Promise<void> {
-    // An update can arrive in the same chunk as the initial contents, before these are stored.
-    const early = new Map<Tables, Json[]>([
+    // Buffer early updates: one can arrive in the same chunk as the initial contents, before these are stored.
+    const earlyUpdates = new Map<Tables, Json[]>([
       [this.#server, []],
       [this.#contents, []],
     ]);
@@ -101,24 +104,24 @@ export class DatabaseSession {
       if (method !== 'update2' || !Array.isArray(params)) return;
       const [monitor, updates] = params as unknown as readonly [Json, Json];
       const tables = monitor === 'server' ? this.#server : this.#contents;
-      const waiting = early.get(tables);
+      const waiting = earlyUpdates.get(tables);
       if (waiting !== undefined) waiting.push(updates);
       else {
         tables.apply(updates);
         this.#onChange();
       }
     });
-    const load = async (tables: Tables, words: readonly Json[], limit: number) => {
-      tables.apply(await this.#session.call('monitor_cond', words, limit));
-      for (const updates of early.get(tables) ?? []) tables.apply(updates);
-      early.delete(tables);
+    const load = async (tables: Tables, params: readonly Json[], timeoutMs: number) => {
+      tables.apply(await this.#session.call('monitor_cond', params, timeoutMs));
+      for (const updates of earlyUpdates.get(tables) ?? []) tables.apply(updates);
+      earlyUpdates.delete(tables);
     };
     await this.#session.call('set_db_change_aware', [true], 2000);
     const columns = ['name', 'model', 'connected', 'leader'];
     await load(this.#server, ['_Server', 'server', { Database: [{ columns }] }], 2000);
     if (!this.isConnected) throw new Error('no majority');
-    const all = { Member: [{}], Token: [{}], Config: [{}], Cluster: [{}] };
-    await load(this.#contents, [DATABASE_NAME, 'contents', all], 5000);
+    const allTables = { Member: [{}], Token: [{}], Config: [{}], Cluster: [{}] };
+    await load(this.#contents, [DATABASE_NAME, 'contents', allTables], 5000);
   }
 
   get #row(): Row | undefined {

@@ -6,8 +6,8 @@ import { connectPinned, connectUnix } from './streams.ts';
 import { fingerprint } from './x509.ts';
 
 /**
- * The servers of the cluster database in order of preference: the member's own, then the last known voters,
- * then the others.
+ * Lists the servers of MicroOVN's cluster database in order of preference: the member's own, then the last known
+ * voters, then the others.
  */
 export function databaseSources({ identity, paths, server, trusted }: LocalMember): readonly DatabaseSource[] {
   const cluster = { fingerprint: fingerprint(identity.cluster.certificate), client: identity.cluster };

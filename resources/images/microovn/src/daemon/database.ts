@@ -7,28 +7,28 @@ import { checkResults, compareAndCount, TransactionError, type Operation } from 
 import { Queue } from './until.ts';
 import { log } from './log.ts';
 
-const CALL_LIMIT = 10_000;
+const CALL_TIMEOUT_MS = 10_000;
 /**
  * ovsdb-server sends an `echo` to idle clients every 5 s. After three missing ones, the server is considered
  * dead or frozen.
  */
-const SILENCE_LIMIT = 15_000;
+const IDLE_TIMEOUT_MS = 15_000;
 
 /**
- * This member's connection to the cluster database: a session with one server that is connected to a majority.
- * It is replaced if the server stops responding, loses its majority, or if a preferred server becomes
+ * This member's connection to MicroOVN's cluster database: a session with one server that is connected to a majority.
+ * The session is replaced if the server becomes unresponsive or loses its majority, or if a preferred server becomes
  * available.
  */
 export class ClusterDatabase {
   #session: DatabaseSession | null = null;
   #snapshot: Snapshot | null = null;
-  /** The highest generation so far. */
+  /** The highest generation of the contents seen so far. */
   #generation = 0;
   #stopped = false;
   #searching = false;
-  /** Number of transactions without a response. */
-  #underWay = 0;
-  #wantsNearer = false;
+  /** The number of transactions that await a response. */
+  #pendingTransactions = 0;
+  #isReselectPending = false;
   #retry: (() => void) | null = null;
   readonly #listeners = new Set<() => void>();
   readonly #changes = new Queue();
@@ -37,7 +37,7 @@ export class ClusterDatabase {
   /** @param sources returns the servers to try, in order of preference. Called for each search */
   constructor(private readonly sources: () => readonly DatabaseSource[]) {
     this.#watch = setInterval(() => {
-      if (this.#session !== null && this.#session.silence > SILENCE_LIMIT) this.#session.close();
+      if (this.#session !== null && this.#session.silence > IDLE_TIMEOUT_MS) this.#session.close();
     }, 5000);
     this.#watch.unref();
     void this.#search();
@@ -64,13 +64,13 @@ export class ClusterDatabase {
   }
 
   /**
-   * Looks for a preferred server. Called when the node's own server may have started. Waits for running
-   * transactions first, because otherwise it would be unknown whether they succeeded.
+   * Reconnects in order to pick a preferred server. Called when the node's own server may have started. Pending
+   * transactions finish first, because their outcome would otherwise be unknown.
    */
   reselect(): void {
     if (this.usesLocal) return;
     if (this.#session === null) this.#retry?.();
-    else if (this.#underWay > 0) this.#wantsNearer = true;
+    else if (this.#pendingTransactions > 0) this.#isReselectPending = true;
     else this.#session.close();
   }
 
@@ -83,57 +83,59 @@ export class ClusterDatabase {
   }
 
   /**
-   * Waits for the contents.
-   * @throws Refusal 500 `context deadline exceeded` after `limit` milliseconds
+   * Waits until the contents are available.
+   * @throws DaemonApiError 500 `context deadline exceeded` at the timeout
    */
-  ready(limit = CALL_LIMIT): Promise<Snapshot> {
-    return this.when((snapshot) => snapshot, limit, 'context deadline exceeded');
+  ready(timeoutMs = CALL_TIMEOUT_MS): Promise<Snapshot> {
+    return this.when((snapshot) => snapshot, timeoutMs, 'context deadline exceeded');
   }
 
   /**
    * Waits until the contents fulfil a condition.
-   * @param found returns `null` until then
-   * @throws Refusal 500 with `unmet` after `limit` milliseconds
+   * @param select returns `null` until they do
+   * @throws DaemonApiError 500 with `timeoutMessage` at the timeout
    */
-  when<T>(found: (snapshot: Snapshot) => T | null, limit: number, unmet: string): Promise<T> {
+  when<T>(select: (snapshot: Snapshot) => T | null, timeoutMs: number, timeoutMessage: string): Promise<T> {
     return new Promise((resolve, reject) => {
-      const look = (): boolean => {
-        const value = this.snapshot === null ? null : found(this.snapshot);
+      const check = (): boolean => {
+        const value = this.snapshot === null ? null : select(this.snapshot);
         if (value === null) return false;
         clearTimeout(timer);
-        undo();
+        unsubscribe();
         resolve(value);
         return true;
       };
-      const undo = this.onChange(look);
+      const unsubscribe = this.onChange(check);
       const timer = setTimeout(() => {
-        undo();
-        reject(new Refusal(500, unmet));
-      }, limit);
-      look();
+        unsubscribe();
+        reject(new Refusal(500, timeoutMessage));
+      }, timeoutMs);
+      check();
     });
   }
 
   /**
-   * @param limit milliseconds to wait for a server, and the same again for its response
-   * @throws TransactionError if the database refuses, Refusal 500 `context deadline exceeded` if it does not respond
+   * Runs a transaction.
+   * @param timeoutMs how long to wait for a server, and then again for its response
+   * @throws TransactionError if the database refuses, DaemonApiError 500 `context deadline exceeded` if it does not
+   *   respond
    */
-  async transact(operations: readonly Operation[], limit = CALL_LIMIT): Promise<void> {
-    await this.ready(limit);
+  async transact(operations: readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
+    await this.ready(timeoutMs);
     const session = this.#session;
     if (session === null) throw new Refusal(500, 'context deadline exceeded');
     let results: Json;
-    this.#underWay++;
+    this.#pendingTransactions++;
     try {
-      results = await session.transact(operations, limit);
+      results = await session.transact(operations, timeoutMs);
     } catch {
-      // The server does not respond to a transaction. Another one may.
+      // This server did not respond, so close the session and let the search find another.
       session.close();
       throw new Refusal(500, 'context deadline exceeded');
     } finally {
-      this.#underWay--;
-      if (this.#underWay === 0 && this.#wantsNearer) {
-        this.#wantsNearer = false;
+      this.#pendingTransactions--;
+      if (this.#pendingTransactions === 0 && this.#isReselectPending) {
+        this.#isReselectPending = false;
         this.reselect();
       }
     }
@@ -141,26 +143,26 @@ export class ClusterDatabase {
   }
 
   /**
-   * Changes members or their services. If the contents have changed in the meantime, it starts again with the
-   * new contents.
-   * @param plan returns the operations for the current contents. Can throw an error to refuse
+   * Changes members or their services with optimistic concurrency: if the contents have changed in the meantime, the
+   * change is planned again.
+   * @param plan returns the operations for the current contents, or throws to refuse the change
    */
-  change(plan: (snapshot: Snapshot) => readonly Operation[], limit = CALL_LIMIT): Promise<void> {
+  change(plan: (snapshot: Snapshot) => readonly Operation[], timeoutMs = CALL_TIMEOUT_MS): Promise<void> {
     return this.#changes.run(async () => {
-      const end = Date.now() + limit;
-      let snapshot = await this.ready(limit);
+      const deadlineAt = Date.now() + timeoutMs;
+      let snapshot = await this.ready(timeoutMs);
       for (;;) {
         const operations = plan(snapshot);
         try {
-          await this.transact([...compareAndCount(snapshot.generation), ...operations], limit);
+          await this.transact([...compareAndCount(snapshot.generation), ...operations], timeoutMs);
           return;
         } catch (error) {
-          if (!(error instanceof TransactionError) || error.kind !== 'wait' || Date.now() > end) throw error;
+          if (!(error instanceof TransactionError) || error.kind !== 'wait' || Date.now() > deadlineAt) throw error;
         }
-        const seen = snapshot.generation;
+        const seenGeneration = snapshot.generation;
         snapshot = await this.when(
-          (now) => (now.generation > seen ? now : null),
-          Math.max(1, end - Date.now()),
+          (current) => (current.generation > seenGeneration ? current : null),
+          Math.max(1, deadlineAt - Date.now()),
           'context deadline exceeded',
         );
       }
@@ -170,9 +172,9 @@ export class ClusterDatabase {
   async #search(): Promise<void> {
     if (this.#searching) return;
     this.#searching = true;
-    for (let pause = 20; !this.#stopped; pause = Math.min(pause * 2, 1000)) {
+    for (let delayMs = 20; !this.#stopped; delayMs = Math.min(delayMs * 2, 1000)) {
       for (const source of this.sources()) {
-        // A session can end immediately. Then the search continues.
+        // A session can close immediately, in which case the search continues.
         if ((await this.#adopt(source)) && this.#session !== null) {
           this.#searching = false;
           return;
@@ -180,7 +182,7 @@ export class ClusterDatabase {
         if (this.#stopped) return;
       }
       await new Promise<void>((resolve) => {
-        const stop = nodeTimers.after(pause, resolve);
+        const stop = nodeTimers.after(delayMs, resolve);
         this.#retry = () => {
           stop();
           resolve();

@@ -1,4 +1,4 @@
-/** An element of DER (ITU-T X.690). */
+/** An element of ASN.1 DER (ITU-T X.690), the encoding of X.509 certificates. */
 export interface Element {
   readonly tag: number;
   readonly contents: Buffer;
@@ -7,23 +7,23 @@ export interface Element {
 }
 
 /**
- * Splits contents into elements.
+ * Parses a sequence of DER elements.
  * @throws RangeError if an element is longer than the contents
  */
 export function elementsOf(contents: Buffer): readonly Element[] {
-  const found: Element[] = [];
-  for (let at = 0; at < contents.length;) {
-    const short = contents.readUInt8(at + 1);
-    const lengthBytes = short < 0x80 ? 0 : short - 0x80;
-    const length = lengthBytes === 0 ? short : contents.readUIntBE(at + 2, lengthBytes);
-    const start = at + 2 + lengthBytes;
+  const elements: Element[] = [];
+  for (let offset = 0; offset < contents.length;) {
+    const firstLengthByte = contents.readUInt8(offset + 1);
+    const lengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte - 0x80;
+    const length = lengthBytes === 0 ? firstLengthByte : contents.readUIntBE(offset + 2, lengthBytes);
+    const start = offset + 2 + lengthBytes;
     if (start + length > contents.length) throw new RangeError('DER element is cut short');
-    found.push({
-      tag: contents.readUInt8(at),
+    elements.push({
+      tag: contents.readUInt8(offset),
       contents: contents.subarray(start, start + length),
-      whole: contents.subarray(at, start + length),
+      whole: contents.subarray(offset, start + length),
     });
-    at = start + length;
+    offset = start + length;
   }
-  return found;
+  return elements;
 }

@@ -12,17 +12,20 @@ export function writeWhole(path: string, text: string, mode = 0o600): boolean {
   return true;
 }
 
-/** Like {@link writeWhole}, for files that belong together. Replaces them in this order, as quickly as possible. */
+/**
+ * Like {@link writeFileIfChanged}, but unconditional and for files that belong together. Writes them all first, then
+ * renames them in this order, as quickly as possible.
+ */
 export function replaceInOrder(files: readonly (readonly [path: string, text: string])[], mode = 0o600): void {
   for (const [path, text] of files) {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    writeFileSync(fresh(path), text, { mode, flush: true });
-    chmodSync(fresh(path), mode);
+    writeFileSync(temporaryPath(path), text, { mode, flush: true });
+    chmodSync(temporaryPath(path), mode);
   }
-  for (const [path] of files) renameSync(fresh(path), path);
+  for (const [path] of files) renameSync(temporaryPath(path), path);
 }
 
-const fresh = (path: string) => `${path}.new`;
+const temporaryPath = (path: string) => `${path}.new`;
 
 /** Writes `key: "value"` lines, which are valid YAML. */
 export function writeFlatYaml(path: string, values: Readonly<Record<string, string>>): void {
@@ -30,7 +33,7 @@ export function writeFlatYaml(path: string, values: Readonly<Record<string, stri
   writeWhole(path, lines.join(''));
 }
 
-/** Reads a file from {@link writeFlatYaml}. `null` if it does not exist. Ignores other lines. */
+/** Reads a file written by {@link writeFlatYaml}, ignoring other lines. Returns `null` if it does not exist. */
 export function readFlatYaml(path: string): Readonly<Record<string, string>> | null {
   if (!existsSync(path)) return null;
   const values: Record<string, string> = {};

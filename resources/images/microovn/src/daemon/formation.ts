@@ -29,10 +29,10 @@ type Bootstrap = Extract<ControlRequest, { action: 'bootstrap' }>;
 type Join = Extract<ControlRequest, { action: 'join' }>;
 
 /** Services of a new cluster's first member. */
-const ALL: readonly Service[] = ['central', 'chassis', 'switch'];
-const CONNECT_LIMIT = 5000;
-/** Time limit for each part of a bootstrap or join. A busy machine can take much longer than an idle one. */
-const FORM_LIMIT = 60_000;
+const ALL_SERVICES: readonly Service[] = ['central', 'chassis', 'switch'];
+const CONNECT_TIMEOUT_MS = 5000;
+/** The timeout for each phase of a bootstrap or join. A busy machine can take much longer than an idle one. */
+const FORMATION_TIMEOUT_MS = 60_000;
 
 /** A bootstrap or join that failed after it had changed the node. The node has to be reset. */
 export class FormationError extends Error {
@@ -40,11 +40,11 @@ export class FormationError extends Error {
 }
 
 /**
- * Forms a new cluster with this node as its first member.
- * @throws Refusal for bad input, before anything was changed; FormationError if the node has to be reset
+ * Forms a new MicroOVN cluster with this node as its first member.
+ * @throws DaemonApiError for bad input, before anything was changed; FormationError if the node has to be reset
  */
 export async function bootstrap(paths: Paths, request: Bootstrap, settings: MemberSettings): Promise<NodeMember> {
-  checkPlace(request);
+  checkNameAndAddress(request);
   const defect = request.ca === undefined ? null : caDefect(request.ca);
   if (defect !== null) throw new Refusal(400, `Invalid CA certificate: ${defect}`);
   const { name, address } = request;
@@ -60,11 +60,11 @@ export async function bootstrap(paths: Paths, request: Bootstrap, settings: Memb
   try {
     saveIdentity(paths, identity);
     const authority = request.ca ?? newAuthority();
-    const services = request.services ?? ALL;
+    const services = request.services ?? ALL_SERVICES;
     const current = new NodeMember(paths, identity, settings);
     member = current;
     const { server, database } = current;
-    await allDone([
+    await awaitAll([
       current.exclusively(() => current.services.start(services, [], authority)),
       current.listen(),
       (async () => {
@@ -72,7 +72,7 @@ export async function bootstrap(paths: Paths, request: Bootstrap, settings: Memb
         database.reselect();
         const certificate = identity.server.certificate;
         const first = { name, address, certificate, encapIp: identity.encapIp, planned: services };
-        await database.transact(foundCluster(first, authority, request.ca === undefined), FORM_LIMIT);
+        await database.transact(foundCluster(first, authority, request.ca === undefined), FORMATION_TIMEOUT_MS);
       })(),
     ]);
     await finish(current, services);
@@ -84,18 +84,18 @@ export async function bootstrap(paths: Paths, request: Bootstrap, settings: Memb
 }
 
 /**
- * Joins a cluster.
- * @throws Refusal if no member accepted this node, before anything was changed; FormationError if the node has
- * to be reset
+ * Joins an existing MicroOVN cluster with a token.
+ * @throws DaemonApiError if no member accepted this node, before anything was changed; FormationError if the node has
+ *   to be reset
  */
 export async function join(paths: Paths, request: Join, settings: MemberSettings): Promise<NodeMember> {
-  checkPlace(request);
+  checkNameAndAddress(request);
   log(`join: as ${request.name} at ${request.address}`);
   const token = decodeToken(request.token);
   const { name, address } = request;
   const encapIp = request.encapsulationAddress ?? defaultEncapsulation(address);
   const server = newServerCertificate(name, address);
-  // Needed after a crash, to remove this member from the cluster again.
+  // These files are needed after a crash, to remove this member from the cluster again.
   writeWhole(paths.serverCertificate, server.certificate);
   writeWhole(paths.serverKey, server.key);
   const { join_addresses: addresses } = token;
@@ -105,30 +105,38 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
     fingerprint: token.fingerprint,
     addresses: addresses.join(),
   });
-  let answer: JoinAnswer;
+  let response: JoinAnswer;
   try {
     const { secret } = token;
     const services = request.services ?? null;
-    answer = await letIn(token, server, { name, address, secret, services, encapIp, extensions: EXTENSIONS });
+    response = await requestAdmission(token, server, {
+      name,
+      address,
+      secret,
+      services,
+      encapIp,
+      extensions: EXTENSIONS,
+    });
   } catch (error) {
     for (const file of [paths.serverCertificate, paths.serverKey, paths.unfinished]) rmSync(file);
     throw error;
   }
-  log(`join: accepted with ${answer.services.join(', ')}`);
+  log(`join: accepted with ${response.services.join(', ')}`);
   let member: NodeMember | null = null;
   try {
-    const identity: Identity = { name, address, encapIp, server, cluster: answer.cluster };
-    // Save the identity last: a daemon that crashes in between needs the other members to undo the join.
-    saveTruststore(paths, answer.members);
+    const identity: Identity = { name, address, encapIp, server, cluster: response.cluster };
+    // Save the truststore before the identity: a daemon that crashes in between needs to know the other members to undo
+    // the join.
+    saveTruststore(paths, response.members);
     saveIdentity(paths, identity);
     const current = new NodeMember(paths, identity, settings);
     member = current;
-    const { services, centrals, authority } = answer;
-    await allDone([
+    const { services, centrals, authority } = response;
+    await awaitAll([
       current.exclusively(() => current.services.start(services, centrals, authority)),
       current
         .listen()
-        .then(() => current.announce(FORM_LIMIT))
+        .then(() => current.announce(FORMATION_TIMEOUT_MS))
         .then(() => log('join: the cluster database answers')),
     ]);
     await finish(current, services);
@@ -140,47 +148,49 @@ export async function join(paths: Paths, request: Join, settings: MemberSettings
   }
 }
 
-/** Waits for all of them, even if one fails, so that nothing is running when the node is reset. */
-async function allDone(work: readonly Promise<unknown>[]): Promise<void> {
+/** Waits for all promises even if one fails, so that nothing is still running when the node is reset. */
+async function awaitAll(work: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason;
 }
 
 async function finish(member: NodeMember, services: readonly Service[]): Promise<void> {
   const { name } = member.identity;
   const plan = () => [updateMember(name, { services: set(services), planned: set([]) })];
-  await member.database.change(plan, FORM_LIMIT);
+  await member.database.change(plan, FORMATION_TIMEOUT_MS);
   rmSync(member.paths.unfinished);
   log('formation: done');
 }
 
-/** Asks one member after the other until one responds. If it refuses, the others are not asked. */
-async function letIn(token: JoinToken, client: KeyPair, body: JoinRequest): Promise<JoinAnswer> {
+/**
+ * Sends the join request to one member after another until one responds. If that one refuses, the others are not tried.
+ */
+async function requestAdmission(token: JoinToken, client: KeyPair, body: JoinRequest): Promise<JoinAnswer> {
   const addresses = token.join_addresses;
-  let last = '';
+  let lastError = '';
   for (const address of addresses) {
     try {
-      const call = { method: 'POST', path: '/core/internal/cluster', connectLimit: CONNECT_LIMIT } as const;
+      const call = { method: 'POST', path: '/core/internal/cluster', connectLimit: CONNECT_TIMEOUT_MS } as const;
       const pinned = { fingerprint: token.fingerprint, client };
-      return (await callPeer(address, pinned, { ...call, body, limit: FORM_LIMIT })) as JoinAnswer;
+      return (await callPeer(address, pinned, { ...call, body, limit: FORMATION_TIMEOUT_MS })) as JoinAnswer;
     } catch (error) {
-      last = wordsOf(error);
+      lastError = wordsOf(error);
       if (error instanceof Refusal && error.status < 500) break;
     }
   }
-  throw new Refusal(500, `${addresses.length} join attempts were unsuccessful. Last error: ${last}`);
+  throw new Refusal(500, `${addresses.length} join attempts were unsuccessful. Last error: ${lastError}`);
 }
 
-function checkPlace({ name, address }: ControlRequest): void {
+function checkNameAndAddress({ name, address }: ControlRequest): void {
   const problem = memberNameProblem(name);
   if (problem !== null) throw new Refusal(400, `Cluster member name "${name}" is not a valid FQDN: ${problem}`);
   const bare = bareAddress(address);
-  const own = Object.values(networkInterfaces()).flat();
-  if (!own.some((entry) => entry?.address === bare))
+  const interfaceAddresses = Object.values(networkInterfaces()).flat();
+  if (!interfaceAddresses.some((entry) => entry?.address === bare))
     throw new Refusal(400, `Address "${address}" is not one of this system's`);
 }
 
 /**
- * The default address for tunnels. The userspace datapath can only use the address of a bridge, and in
+ * Returns the default address for tunnels. The userspace datapath can only use the address of a bridge, and in
  * Quorate's nodes that is the address in the underlay network.
  */
 function defaultEncapsulation(address: string): string {
@@ -202,11 +212,12 @@ export async function rollBackUnfinished(paths: Paths, settings: MemberSettings)
     await member.database.ready(5000).catch((error: unknown) => log(`start: ${wordsOf(error)}`));
     await member.leave();
     member.close();
-  } else if (unfinished['action'] === 'join') await takeBack(paths, unfinished);
+  } else if (unfinished['action'] === 'join') await withdrawJoin(paths, unfinished);
   await resetNode(paths, false);
 }
 
-async function takeBack(paths: Paths, unfinished: Readonly<Record<string, string>>): Promise<void> {
+/** Tells an existing member to remove this node, after a join that was interrupted before its identity was saved. */
+async function withdrawJoin(paths: Paths, unfinished: Readonly<Record<string, string>>): Promise<void> {
   const { name = '', fingerprint = '', addresses = '' } = unfinished;
   const path = `/core/internal/cluster/${encodeURIComponent(name)}`;
   for (const address of addresses.split(',')) {

@@ -11,7 +11,7 @@ export const certificateTitles: readonly { readonly name: CertificateName; reado
   { name: 'client', title: 'Client' },
 ];
 
-/** The output of `certificates list`: six sections with blank lines between them. */
+/** Formats the output of `microovn certificates list`: six sections with blank lines between them. */
 export function certificatesText({ ca, services }: Certificates): string {
   const sections = certificateTitles.map(({ name, title }) => {
     const service = services[name];
@@ -31,8 +31,8 @@ function expirationLine(expires: number | null): string {
 }
 
 /**
- * The output of `certificates list -f json`: one object on one line, without a newline at the end. The dates are those
- * of the text.
+ * Formats the output of `certificates list -f json`: one object on one line, without a trailing newline. Dates have the
+ * same format as in the text output.
  */
 export function certificatesJson({ ca, services }: Certificates): string {
   const entries = certificateTitles.map(({ name }) => {
@@ -50,14 +50,14 @@ export function certificatesJson({ ca, services }: Certificates): string {
   });
 }
 
-/** The output of `certificates reissue`. */
+/** Formats the output of `certificates reissue`. */
 export function reissueText({ reissued, failed }: ReissueResult): string {
   const names = (list: readonly string[]) => list.map((name) => `${name}\n`).join('');
   const success = `Local certificates reissued successfully:\n${reissued.length === 0 ? 'None\n' : names(reissued)}`;
   return failed.length === 0 ? success : `${success}\nLocal certificates reissue failed:\n${names(failed)}`;
 }
 
-/** The output of `certificates regenerate-ca` and `set-ca`. */
+/** Formats the output of `certificates regenerate-ca` and `set-ca`. */
 export function caText({ issued, hosts, errors }: CaResult): string {
   if (!issued) return 'New CA certificate: Not Issued\n';
   const blocks = [...hosts]
@@ -67,8 +67,8 @@ export function caText({ issued, hosts, errors }: CaResult): string {
       return `[Host ${host}]\n${lines.join('')}`;
     });
   const text = `New CA certificate: Issued\n\nService certificate re-issued for following services:\n${blocks.join('\n')}`;
-  const trouble = errors.length > 0 || hosts.some(({ services }) => services.some(({ success }) => !success));
-  if (!trouble) return text;
+  const hasFailures = errors.length > 0 || hosts.some(({ services }) => services.some(({ success }) => !success));
+  if (!hasFailures) return text;
   const list = errors.length === 0 ? '' : `\n[Errors]\n${errors.map((error) => `${error}\n`).join('')}`;
   return `${text}${list}\nOn members that failed, run "microovn certificates reissue all" once the problem is fixed.\n`;
 }

@@ -4,10 +4,10 @@ import { exactly, oneOf, type Command, type Invocation } from '../command.ts';
 import { CommandError, DaemonError, prefixed } from '../command-error.ts';
 import { caText, certificatesJson, certificatesText, reissueText } from './certificate-text.ts';
 
-/** Time limit in seconds for giving new certificates to all members. */
-const CA_TIMEOUT = 120;
+/** The timeout for reissuing the certificates of all members. */
+const CA_TIMEOUT_SECONDS = 120;
 
-/** `microovn certificates …` */
+/** The command `microovn certificates`, which lists and renews the TLS certificates that OVN uses. */
 export const certificates: Command = {
   name: 'certificates',
   short: 'Show and renew the certificates OVN uses',
@@ -26,7 +26,7 @@ export const certificates: Command = {
       short: 'Generate a new CA and reissue all certificates in the cluster',
       args: exactly(0),
       run: async ({ daemon, out }) => {
-        out(caText(await daemon.call('PUT /1.0/ca', { body: null, timeout: CA_TIMEOUT })));
+        out(caText(await daemon.call('PUT /1.0/ca', { body: null, timeout: CA_TIMEOUT_SECONDS })));
       },
     },
     {
@@ -46,8 +46,8 @@ export const certificates: Command = {
         { name: 'key', kind: 'text', usage: 'Private key of the CA, PEM `FILE`' },
       ],
       run: async (invocation) => {
-        const body = await givenAuthority(invocation);
-        invocation.out(caText(await invocation.daemon.call('PUT /1.0/ca', { body, timeout: CA_TIMEOUT })));
+        const body = await readAuthorityFromFlags(invocation);
+        invocation.out(caText(await invocation.daemon.call('PUT /1.0/ca', { body, timeout: CA_TIMEOUT_SECONDS })));
       },
     },
   ],
@@ -56,8 +56,8 @@ export const certificates: Command = {
 async function list({ daemon, flags, out }: Invocation): Promise<void> {
   const format = flags.text('format');
   if (format !== 'text' && format !== 'json') throw new CommandError(`unknown output format specified: ${format}`);
-  const found = await daemon.call('GET /1.0/certificates');
-  out(format === 'json' ? certificatesJson(found) : certificatesText(found));
+  const memberCertificates = await daemon.call('GET /1.0/certificates');
+  out(format === 'json' ? certificatesJson(memberCertificates) : certificatesText(memberCertificates));
 }
 
 async function reissue({ daemon, args, out }: Invocation): Promise<void> {
@@ -70,7 +70,7 @@ async function reissue({ daemon, args, out }: Invocation): Promise<void> {
   }
 }
 
-async function givenAuthority({ flags, readAll }: Invocation): Promise<CertificateAuthority> {
+async function readAuthorityFromFlags({ flags, readAll }: Invocation): Promise<CertificateAuthority> {
   const [cert, key] = [flags.text('cert'), flags.text('key')];
   if (flags.bool('combined') === (cert !== '' || key !== '')) {
     throw new CommandError('you must use --combined xor (--key and --cert)');
@@ -108,8 +108,8 @@ async function readText(file: string, what: string): Promise<string> {
 }
 
 /**
- * Separates the certificates and the private key in a PEM text. They can have any order.
- * @throws CommandError if one of them is missing
+ * Separates the certificates and the private key in a PEM text, in which they can have any order.
+ * @throws CommandError if either is missing
  */
 function splitPem(text: string): CertificateAuthority {
   const blocks = text.match(/-----BEGIN ([A-Z ]+)-----[\s\S]+?-----END \1-----/g) ?? [];

@@ -8,10 +8,10 @@ import { naturalOrder } from '../natural-order.ts';
 import { compact, csv, framed, type Table } from '../table.ts';
 import { toYaml } from '../yaml.ts';
 
-/** Time limit in seconds for a bootstrap or join, which starts all services. Long enough for a slow machine. */
+/** The timeout for a bootstrap or join, which starts all services. It is long enough for a slow machine. */
 export const CONTROL_TIMEOUT = 300;
 
-/** `microovn cluster …` */
+/** The command `microovn cluster`, which forms a cluster and adds, lists and removes its members. */
 export const cluster: Command = {
   name: 'cluster',
   short: 'Form, show and change the cluster',
@@ -80,13 +80,13 @@ export const cluster: Command = {
   ],
 };
 
-async function bootstrap({ daemon, ...here }: Invocation): Promise<void> {
-  const body = { action: 'bootstrap', name: here.hostName(), address: ownAddress(here) } as const;
+async function bootstrap({ daemon, ...environment }: Invocation): Promise<void> {
+  const body = { action: 'bootstrap', name: environment.hostName(), address: ownAddress(environment) } as const;
   await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT });
 }
 
-async function join({ daemon, args: [token = ''], ...here }: Invocation): Promise<void> {
-  const body = { action: 'join', name: here.hostName(), address: ownAddress(here), token } as const;
+async function join({ daemon, args: [token = ''], ...environment }: Invocation): Promise<void> {
+  const body = { action: 'join', name: environment.hostName(), address: ownAddress(environment), token } as const;
   await daemon.call('POST /core/control', { body, timeout: CONTROL_TIMEOUT });
 }
 
@@ -98,9 +98,11 @@ async function add({ daemon, args: [name = ''], flags, out }: Invocation): Promi
  * Requests a join token for a name.
  * @throws CommandError with two lines. The first one is always MicroOVN's misleading message that the name is taken
  */
-export async function issueToken(daemon: Invocation['daemon'], name: string, lifetime: number): Promise<string> {
+export async function issueToken(daemon: Invocation['daemon'], name: string, lifetimeSeconds: number): Promise<string> {
   try {
-    const { token } = await daemon.call('POST /core/1.0/tokens', { body: { name, expireAfterSeconds: lifetime } });
+    const { token } = await daemon.call('POST /core/1.0/tokens', {
+      body: { name, expireAfterSeconds: lifetimeSeconds },
+    });
     return token;
   } catch (thrown) {
     throw prefixed(thrown, `unable to add server to microcluster, name ${goQuote(name)} is taken:\n`);
@@ -122,14 +124,22 @@ async function list({ daemon, flags, out }: Invocation): Promise<void> {
 }
 
 const FORMATS: ReadonlyMap<string, (members: readonly ClusterMember[]) => string> = new Map([
-  ['table', (members) => framed(table(members))],
-  ['compact', (members) => compact(table(members))],
-  ['csv', (members) => csv(table(members))],
-  ['json', (members) => `${JSON.stringify(members.map((member) => ({ ...local(member), ...details(member) })))}\n`],
-  ['yaml', (members) => toYaml(members.map((member) => ({ clustermemberlocal: local(member), ...details(member) })))],
+  ['table', (members) => framed(toTable(members))],
+  ['compact', (members) => compact(toTable(members))],
+  ['csv', (members) => csv(toTable(members))],
+  [
+    'json',
+    (members) =>
+      `${JSON.stringify(members.map((member) => ({ ...toLocalFields(member), ...toDetailFields(member) })))}\n`,
+  ],
+  [
+    'yaml',
+    (members) =>
+      toYaml(members.map((member) => ({ clustermemberlocal: toLocalFields(member), ...toDetailFields(member) }))),
+  ],
 ]);
 
-function table(members: readonly ClusterMember[]): Table {
+function toTable(members: readonly ClusterMember[]): Table {
   const rows = members.map(({ name, address, role, certificate, status }) => [
     name,
     address,
@@ -143,11 +153,11 @@ function table(members: readonly ClusterMember[]): Table {
   };
 }
 
-function local({ name, address, certificate }: ClusterMember) {
+function toLocalFields({ name, address, certificate }: ClusterMember) {
   return { name, address, certificate };
 }
 
-function details(member: ClusterMember) {
+function toDetailFields(member: ClusterMember) {
   return {
     role: member.role,
     schema_internal_version: member.schemaInternalVersion,
@@ -159,17 +169,17 @@ function details(member: ClusterMember) {
   };
 }
 
-/** SHA-256 of a PEM certificate in lower-case hex. */
+/** Returns the SHA-256 of a PEM certificate in lower-case hex. */
 function fingerprint(certificate: string): string {
   return createHash('sha256').update(new X509Certificate(certificate).raw).digest('hex');
 }
 
 /**
- * The address `ip:port` of this node.
+ * Returns the address `ip:port` of this node.
  * @throws CommandError if no interface has a usable address
  */
-function ownAddress(here: Pick<Invocation, 'hostAddress'>): string {
-  const address = here.hostAddress();
+function ownAddress(environment: Pick<Invocation, 'hostAddress'>): string {
+  const address = environment.hostAddress();
   if (address === null) throw new CommandError('no interface of this host has an address to listen on');
   return withDaemonPort(address);
 }

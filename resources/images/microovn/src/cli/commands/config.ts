@@ -2,7 +2,7 @@ import { CONFIG_KEYS } from '../../api.ts';
 import { exactly, type Command, type Invocation } from '../command.ts';
 import { prefixed } from '../command-error.ts';
 
-/** `microovn config …` */
+/** The command `microovn config`, which reads and changes the options of the cluster. */
 export const config: Command = {
   name: 'config',
   short: 'Show and change the options of the cluster',
@@ -13,7 +13,7 @@ export const config: Command = {
       short: 'Unset an option',
       args: exactly(1),
       run: async ({ daemon, args: [key = ''], out }) => {
-        await attempt('delete', key, () => daemon.call('DELETE /1.0/config', { query: { key } }));
+        await withErrorPrefix('delete', key, () => daemon.call('DELETE /1.0/config', { query: { key } }));
         out(`Successfully deleted config option '${key}'\n`);
       },
     },
@@ -23,7 +23,7 @@ export const config: Command = {
       short: 'Print the value of an option; nothing when it is not set',
       args: exactly(1),
       run: async ({ daemon, args: [key = ''], out }) => {
-        const { value } = await attempt('get', key, () => daemon.call('GET /1.0/config', { query: { key } }));
+        const { value } = await withErrorPrefix('get', key, () => daemon.call('GET /1.0/config', { query: { key } }));
         if (value !== null) out(`${value}\n`);
       },
     },
@@ -41,14 +41,14 @@ export const config: Command = {
       short: 'Set an option',
       args: exactly(2),
       run: async ({ daemon, args: [key = '', value = ''], out }) => {
-        await attempt('set', key, () => daemon.call('PUT /1.0/config', { body: { key, value } }));
+        await withErrorPrefix('set', key, () => daemon.call('PUT /1.0/config', { body: { key, value } }));
         out(`Successfully set config option '${key}'\n`);
       },
     },
   ],
 };
 
-async function attempt<T>(verb: string, key: string, call: () => Promise<T>): Promise<T> {
+async function withErrorPrefix<T>(verb: string, key: string, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (thrown) {

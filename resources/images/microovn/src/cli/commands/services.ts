@@ -4,63 +4,67 @@ import { CommandError, prefixed } from '../command-error.ts';
 import type { Flag } from '../flags.ts';
 import { goLogPrefix } from '../go-text.ts';
 
-const NAMES = ['bgp', 'chassis', 'central', 'switch'] as const;
+const SERVICE_NAMES = ['bgp', 'chassis', 'central', 'switch'] as const;
 
-/** Time limit in seconds for changing a service, as in MicroOVN. */
-const TIMEOUT = 30;
+/** The timeout for changing a service, as in MicroOVN. */
+const TIMEOUT_SECONDS = 30;
 
-const NODE: Flag = { name: 'node', kind: 'text', usage: '`NAME` of the target member; defaults to this one' };
+const NODE_FLAG: Flag = { name: 'node', kind: 'text', usage: '`NAME` of the target member; defaults to this one' };
 
-/** `microovn enable SERVICE` */
+/** The command `microovn enable SERVICE`, which starts an OVN service on a member. */
 export const enable: Command = {
   name: 'enable',
   usage: 'SERVICE',
   short: 'Start a service on a member: bgp, central, chassis or switch',
-  args: oneOf(NAMES),
+  args: oneOf(SERVICE_NAMES),
   flags: [
     { name: 'config', kind: 'list', usage: 'A `key=value` for the service; may be repeated' },
     { name: 'manual-bgpd-config', kind: 'bool', usage: 'Do not configure the BGP daemon automatically' },
-    NODE,
+    NODE_FLAG,
   ],
   run: async (invocation) => {
-    const { service, flags } = asked(invocation);
+    const { service, flags } = parseInvocation(invocation);
     checkConfig(service, flags.list('config'));
-    await change(invocation, 'enable', (daemon, name, target) =>
-      daemon.call('PUT /1.0/service/:name', { params: { name }, query: target, timeout: TIMEOUT }),
+    await changeService(invocation, 'enable', (daemon, name, target) =>
+      daemon.call('PUT /1.0/service/:name', { params: { name }, query: target, timeout: TIMEOUT_SECONDS }),
     );
   },
 };
 
-/** `microovn disable SERVICE` */
+/** The command `microovn disable SERVICE`, which stops an OVN service on a member. */
 export const disable: Command = {
   name: 'disable',
   usage: 'SERVICE',
   short: 'Stop a service on a member: bgp, central, chassis or switch',
-  args: oneOf(NAMES),
+  args: oneOf(SERVICE_NAMES),
   flags: [
     {
       name: 'allow-disable-last-central',
       kind: 'bool',
       usage: 'Disable central even on the last member that runs it; the OVN databases are lost',
     },
-    NODE,
+    NODE_FLAG,
   ],
   run: (invocation) =>
-    change(invocation, 'disable', (daemon, name, target) =>
+    changeService(invocation, 'disable', (daemon, name, target) =>
       daemon.call('DELETE /1.0/service/:name', {
         params: { name },
         query: invocation.flags.bool('allow-disable-last-central')
           ? { ...target, allowDisableLastCentral: 'true' }
           : target,
-        timeout: TIMEOUT,
+        timeout: TIMEOUT_SECONDS,
       }),
     ),
 };
 
-type Change = (daemon: Invocation['daemon'], service: Service, target: { target?: string }) => Promise<ServiceChange>;
+type ServiceCall = (
+  daemon: Invocation['daemon'],
+  service: Service,
+  target: { target?: string },
+) => Promise<ServiceChange>;
 
-async function change(invocation: Invocation, verb: 'enable' | 'disable', call: Change): Promise<void> {
-  const { service, flags } = asked(invocation);
+async function changeService(invocation: Invocation, verb: 'enable' | 'disable', call: ServiceCall): Promise<void> {
+  const { service, flags } = parseInvocation(invocation);
   const { out, err, now, daemon } = invocation;
   const node = flags.text('node');
   let result: ServiceChange;
@@ -82,13 +86,13 @@ const WITHOUT_BGP = {
   disable: 'this service is not enabled',
 };
 
-function asked({ args, flags }: Invocation) {
-  const service = NAMES.find((name) => name === args[0]);
+function parseInvocation({ args, flags }: Invocation) {
+  const service = SERVICE_NAMES.find((name) => name === args[0]);
   if (service === undefined) throw new CommandError(`no service ${args[0] ?? ''}`);
   return { service, flags };
 }
 
-/** @throws CommandError with MicroOVN's message, including its spelling mistake */
+/** Validates the `--config` pairs. @throws CommandError with MicroOVN's message, including its spelling mistake */
 function checkConfig(service: string, pairs: readonly string[]): void {
   const keys = new Set<string>();
   for (const pair of pairs) {
@@ -101,8 +105,8 @@ function checkConfig(service: string, pairs: readonly string[]): void {
 }
 
 /**
- * MicroOVN's warnings about the number of members with `central`. Empty if the number is good, or 0. With `-v` they are
- * longer.
+ * Returns MicroOVN's warnings about the number of members with `central`; none if the number is good, or 0. With `-v`
+ * they are longer.
  */
 function centralWarnings(centrals: number, verbose: boolean): readonly string[] {
   if (centrals === 0) return [];

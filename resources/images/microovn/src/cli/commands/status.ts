@@ -6,7 +6,10 @@ import { certificateTitles } from './certificate-text.ts';
 
 const TITLES = { nb: 'OVN Northbound', sb: 'OVN Southbound' } as const;
 
-/** `microovn status` */
+/**
+ * The command `microovn status`, which shows the members, their services, the schema versions of the OVN databases and
+ * any expired certificates.
+ */
 export const status: Command = {
   name: 'status',
   short: 'Show members, their services and the OVN databases',
@@ -18,26 +21,30 @@ export const status: Command = {
       throw prefixed(thrown, 'failed listing services: ');
     }
     out(`MicroOVN deployment summary:\n${membersText(members)}OVN Database summary:\n`);
-    const parts = [summary(daemon, 'nb'), summary(daemon, 'sb'), expired(daemon, now().getTime())];
+    const parts = [
+      describeDatabase(daemon, 'nb'),
+      describeDatabase(daemon, 'sb'),
+      describeExpiredCertificates(daemon, now().getTime()),
+    ];
     for (const part of parts) out(await part);
   },
 };
 
-async function summary(daemon: Invocation['daemon'], database: OvnDatabase): Promise<string> {
+async function describeDatabase(daemon: Invocation['daemon'], database: OvnDatabase): Promise<string> {
   let problem = '';
-  const note = (thrown: unknown) => {
+  const recordProblem = (thrown: unknown) => {
     if (!(thrown instanceof CommandError)) throw thrown;
     problem = `Error creating ${TITLES[database]} Database summary: ${thrown.message}\n`;
   };
   const params = { database };
   const [active, expected] = await Promise.all([
-    daemon.call('GET /1.0/ovsdb/schema/:database/active', { params }).catch(note),
-    daemon.call('GET /1.0/ovsdb/schema/:database/expected/all', { params }).catch(note),
+    daemon.call('GET /1.0/ovsdb/schema/:database/active', { params }).catch(recordProblem),
+    daemon.call('GET /1.0/ovsdb/schema/:database/expected/all', { params }).catch(recordProblem),
   ]);
   return problem + databaseText(TITLES[database], active?.version ?? '', expected ?? []);
 }
 
-async function expired(daemon: Invocation['daemon'], now: number): Promise<string> {
+async function describeExpiredCertificates(daemon: Invocation['daemon'], now: number): Promise<string> {
   try {
     return expiredText(await daemon.call('GET /1.0/certificates'), now);
   } catch (thrown) {
@@ -46,7 +53,7 @@ async function expired(daemon: Invocation['daemon'], now: number): Promise<strin
   }
 }
 
-/** The members of the summary, two lines each, by name. */
+/** Formats the members, two lines each, sorted by name. */
 function membersText(members: readonly MemberServices[]): string {
   return [...members]
     .sort((left, right) => (left.name < right.name ? -1 : 1))
@@ -56,7 +63,7 @@ function membersText(members: readonly MemberServices[]): string {
     .join('');
 }
 
-/** One line if every member expects the active schema version, otherwise a warning with all versions. */
+/** Formats one line if every member expects the active schema version, and otherwise a warning with all versions. */
 function databaseText(title: string, active: string, expected: readonly ExpectedSchema[]): string {
   if (active !== '' && expected.length > 0 && expected.every(({ version }) => version === active)) {
     return `${title}: OK (${active})\n`;
@@ -72,13 +79,13 @@ function databaseText(title: string, active: string, expected: readonly Expected
   );
 }
 
-/** A line for each certificate of this member that is no longer valid. `now` in milliseconds since 1970. */
+/** Formats a line for each of this member's certificates that has expired. `now` is in milliseconds since 1970. */
 function expiredText(certificates: Certificates, now: number): string {
-  const ends = [
+  const expirations = [
     { title: 'OVN CA', expires: certificates.ca.expires },
     ...certificateTitles.map(({ name, title }) => ({ title, expires: certificates.services[name]?.expires ?? null })),
   ];
-  return ends
+  return expirations
     .filter(({ expires }) => expires !== null && expires < now)
     .map(({ title }) => `${title} certificate has expired\n`)
     .join('');

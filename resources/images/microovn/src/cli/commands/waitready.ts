@@ -1,10 +1,10 @@
 import type { Command } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
-/** Seconds between two requests, as in MicroOVN. */
-const PERIOD = 0.5;
+/** The interval between two requests, as in MicroOVN. */
+const POLL_INTERVAL_SECONDS = 0.5;
 
-/** `microovn waitready` */
+/** The command `microovn waitready`, which polls the daemon until it responds. */
 export const waitready: Command = {
   name: 'waitready',
   short: 'Wait until the daemon responds, with or without a cluster',
@@ -12,22 +12,24 @@ export const waitready: Command = {
     { name: 'timeout', shorthand: 't', kind: 'integer', usage: 'Give up after `SECONDS`; 0: never', fallback: '0' },
   ],
   run: async ({ daemon, flags }) => {
-    const limit = flags.number('timeout');
-    const deadline = limit > 0 ? performance.now() + limit * 1000 : Infinity;
+    const timeoutSeconds = flags.number('timeout');
+    const deadlineAt = timeoutSeconds > 0 ? performance.now() + timeoutSeconds * 1000 : Infinity;
     for (;;) {
       try {
-        const left = (deadline - performance.now()) / 1000;
-        await daemon.call('GET /core/1.0/ready', { timeout: Math.max(PERIOD, Math.min(left, 30)) });
+        const remainingSeconds = (deadlineAt - performance.now()) / 1000;
+        await daemon.call('GET /core/1.0/ready', {
+          timeout: Math.max(POLL_INTERVAL_SECONDS, Math.min(remainingSeconds, 30)),
+        });
         return;
       } catch (thrown) {
         if (!(thrown instanceof CommandError)) throw thrown;
-        if (performance.now() + PERIOD * 1000 >= deadline) {
+        if (performance.now() + POLL_INTERVAL_SECONDS * 1000 >= deadlineAt) {
           throw new CommandError(`MicroCluster still not running after context deadline exceeded: ${thrown.message}`, {
             cause: thrown,
           });
         }
       }
-      await new Promise((resolve) => setTimeout(resolve, PERIOD * 1000));
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_SECONDS * 1000));
     }
   },
 };
