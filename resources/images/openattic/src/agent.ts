@@ -14,16 +14,16 @@ import { hostName } from './this-host.ts';
 /** The management agent of a host: Quorate's re-creation of openATTIC's REST API. */
 export const port = 8080;
 const path = /^\/openattic\/api\/(hosts|disks|pools|volumes)(?:\/([\w-]+))?$/;
-/** For Quorate on this node: what this host knows. */
+/** The socket on which Quorate reads this host's status. */
 const statusSocket = '/run/openattic.sock';
-const maxBody = 65_536;
+const maxBodyChars = 65_536;
 
-interface Answer {
+interface AgentResponse {
   readonly status: number;
   readonly body: unknown;
 }
 
-async function answer(request: IncomingMessage): Promise<Answer> {
+async function handleRequest(request: IncomingMessage): Promise<AgentResponse> {
   const [, kind = '', name] = path.exec(request.url ?? '') ?? [];
   const body = await readBody(request);
   if (kind === '') throw new Refusal(404, 'There is no such resource.');
@@ -47,17 +47,20 @@ interface Change {
   readonly token: string;
 }
 
-/** The database says who owns the object. This host acts if it is the owner, otherwise it repeats the request there. */
+/**
+ * Creates or deletes an object. The database says which host owns it: the owner acts itself, and any other host
+ * forwards the request there.
+ */
 async function change(
   session: Session,
   request: IncomingMessage,
   { kind, name, body, token }: Change,
-): Promise<Answer> {
+): Promise<AgentResponse> {
   const { method = '' } = request;
-  const wanted = method === 'POST' && name === undefined ? readWanted(kind, parsed(body)) : null;
-  if (wanted === null && (method !== 'DELETE' || name === undefined))
+  const creation = method === 'POST' && name === undefined ? readWanted(kind, parseBody(body)) : null;
+  if (creation === null && (method !== 'DELETE' || name === undefined))
     throw new Refusal(405, 'Use GET, POST or DELETE.');
-  const owner = wanted === null ? await ownerOf(session, kind, name ?? '') : await ownerOfNew(session, wanted);
+  const owner = creation === null ? await ownerOf(session, kind, name ?? '') : await ownerOfNew(session, creation);
   const own = hostName();
   if (owner !== own) {
     const via = request.headers[relayedBy];
@@ -68,9 +71,9 @@ async function change(
     );
     return relay({ method, path: request.url ?? '', body, token, owner, address: rows[0]?.address ?? '', own });
   }
-  if (wanted === null) await remove(session, kind, name ?? '');
-  else await create(session, kind, wanted);
-  return { status: wanted === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [own] } };
+  if (creation === null) await remove(session, kind, name ?? '');
+  else await create(session, kind, creation);
+  return { status: creation === null ? 200 : 201, body: { done: `${method} ${request.url}`, by: [own] } };
 }
 
 async function checkToken(session: Session, token: string): Promise<void> {
@@ -78,7 +81,7 @@ async function checkToken(session: Session, token: string): Promise<void> {
   if (rows.length === 0) throw new Refusal(401, 'This token is not valid.');
 }
 
-function parsed(body: string): unknown {
+function parseBody(body: string): unknown {
   try {
     return JSON.parse(body);
   } catch {
@@ -90,12 +93,12 @@ async function readBody(request: IncomingMessage): Promise<string> {
   let text = '';
   for await (const piece of request.setEncoding('utf8')) {
     text += piece;
-    if (text.length > maxBody) throw new Refusal(413, 'The body is too long.');
+    if (text.length > maxBodyChars) throw new Refusal(413, 'The body is too long.');
   }
   return text;
 }
 
-function refused(error: unknown): Answer {
+function toErrorResponse(error: unknown): AgentResponse {
   if (error instanceof Refusal) return { status: error.status, body: { error: error.message, hint: error.hint } };
   return { status: 500, body: { error: error instanceof Error ? error.message : String(error), hint: null } };
 }
@@ -111,14 +114,14 @@ async function databaseStatus(): Promise<object> {
     const inventory = await withDatabase(login, readInventory);
     return { database: login.host, inventory, error: null };
   } catch (error) {
-    const { body } = refused(error);
+    const { body } = toErrorResponse(error);
     return { database: null, inventory: null, ...(body as object) };
   }
 }
 
 createServer((request, response) => {
-  answer(request)
-    .catch(refused)
+  handleRequest(request)
+    .catch(toErrorResponse)
     .then(
       ({ status, body }) => {
         response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body)}\n`);

@@ -2,7 +2,10 @@ import pg from 'pg';
 import type { DatabaseLogin } from './database-ini.ts';
 import { explainConnection } from './explain.ts';
 
-/** Every host and what it owns. The object's host carries out its commands. */
+/**
+ * The contents of the shared openATTIC database: every host and the objects that it owns. An object's host carries out
+ * the commands for it.
+ */
 export interface Inventory {
   readonly hosts: readonly Host[];
   readonly disks: readonly Disk[];
@@ -29,7 +32,7 @@ export interface Volume extends Owned {
   readonly pool: string;
 }
 
-/** A small version of openATTIC's tables, in our own words. */
+/** A simplified version of openATTIC's tables, written for Quorate. */
 export const schema = `
 CREATE TABLE IF NOT EXISTS host (name text PRIMARY KEY, address inet NOT NULL, version text NOT NULL);
 CREATE TABLE IF NOT EXISTS disk (serial text PRIMARY KEY, host text NOT NULL REFERENCES host, name text NOT NULL, megs int NOT NULL, type text NOT NULL);

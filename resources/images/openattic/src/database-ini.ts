@@ -12,26 +12,26 @@ export interface DatabaseLogin {
   readonly port: number;
 }
 
-/** @throws Refusal if a key is missing */
+/** Parses the text of `database.ini`. @throws Refusal if a key is missing */
 export function readDatabaseIni(text: string): DatabaseLogin {
   const values = new Map(
     [...text.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(.*?)[ \t]*$/gm)].map(([, key = '', value = '']) => [key, value]),
   );
-  const of = (key: string) => {
+  const getRequired = (key: string) => {
     const value = values.get(key);
     if (value !== undefined && value !== '') return value;
     throw new Refusal(400, `${databaseIni} has no "${key}".`);
   };
   return {
-    name: of('name'),
-    user: of('user'),
+    name: getRequired('name'),
+    user: getRequired('user'),
     password: values.get('password') ?? '',
-    host: of('host'),
+    host: getRequired('host'),
     port: Number(values.get('port') || 5432),
   };
 }
 
-/** @throws Refusal if the file cannot be read */
+/** Reads this host's database login. @throws Refusal if the file cannot be read */
 export function databaseLogin(): DatabaseLogin {
   try {
     return readDatabaseIni(readFileSync(databaseIni, 'utf8'));
@@ -43,6 +43,6 @@ export function databaseLogin(): DatabaseLogin {
 
 export const isLocal = ({ host }: DatabaseLogin): boolean => host === 'localhost' || host === '127.0.0.1';
 
-/** The file with another password. */
+/** Returns the text of `database.ini` with the password replaced. */
 export const withPassword = (text: string, password: string): string =>
   text.replace(/^([ \t]*password[ \t]*=).*$/m, `$1 ${password}`);

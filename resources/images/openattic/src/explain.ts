@@ -3,17 +3,18 @@ import { databaseIni } from './database-ini.ts';
 import { Refusal } from './refusal.ts';
 
 /**
- * A failed connection in the words of libpq and the server, with the step of the installation guide that is missing.
+ * Describes a failed database connection as libpq and the server would, with a hint at the missing step of the
+ * installation guide.
  */
 export function explainConnection(error: unknown, login: DatabaseLogin): Refusal {
   const { code = '', message = String(error) } = error as { readonly code?: string; readonly message?: string };
-  const said = code === 'ECONNREFUSED' ? 'Connection refused' : message;
-  const at = `connection to server at "${login.host}", port ${login.port} failed: ${said}`;
-  return new Refusal(503, at, hintFor(code, message, login));
+  const reason = code === 'ECONNREFUSED' ? 'Connection refused' : message;
+  const text = `connection to server at "${login.host}", port ${login.port} failed: ${reason}`;
+  return new Refusal(503, text, chooseHint(code, message, login));
 }
 
-/** By the error code of Node.js or the SQLSTATE (PostgreSQL 17 documentation, appendix A). */
-function hintFor(code: string, message: string, { host, name }: DatabaseLogin): string | null {
+/** Chooses the hint by the error code of Node.js or the SQLSTATE (PostgreSQL 17 documentation, appendix A). */
+function chooseHint(code: string, message: string, { host, name }: DatabaseLogin): string | null {
   if (code === 'ECONNREFUSED')
     return `PostgreSQL on ${host} does not run, or only listens on localhost: see listen_addresses in postgresql.conf there (step 3).`;
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')

@@ -40,7 +40,7 @@ function makeDatabase(login: DatabaseLogin, say: (line: string) => void): Databa
     asPostgres(`${programs}/initdb`, '--data-checksums', '--allow-group-access', '--encoding=UTF8', '--no-sync', data);
     say('Created the PostgreSQL cluster 17/main');
   }
-  if (!runs()) {
+  if (!isPostgresRunning()) {
     execFileSync('systemctl', ['start', 'postgresql']);
     say('Started PostgreSQL');
   }
@@ -63,10 +63,10 @@ const identifier = (text: string): string => text.replaceAll('"', '""');
 const psql = (query: string): string =>
   execFileSync('psql', ['-XqAt', '--set=ON_ERROR_STOP=1'], { input: query, encoding: 'utf8' }).trim();
 
-const asPostgres = (...words: readonly string[]): void =>
-  void execFileSync('runuser', ['-u', 'postgres', '--', ...words], { stdio: ['ignore', 'ignore', 'pipe'] });
+const asPostgres = (...argv: readonly string[]): void =>
+  void execFileSync('runuser', ['-u', 'postgres', '--', ...argv], { stdio: ['ignore', 'ignore', 'pipe'] });
 
-function runs(): boolean {
+function isPostgresRunning(): boolean {
   try {
     execFileSync('pg_isready', ['--quiet']);
     return true;
@@ -79,12 +79,12 @@ async function refuseOtherVersions(session: Session, name: string): Promise<void
   const { rows } = await session.query<{ exists: boolean }>("SELECT to_regclass('host') IS NOT NULL AS exists");
   if (rows[0]?.exists !== true)
     throw new Refusal(409, 'The database is empty.', 'Run `oaconfig install` on the first host first (step 1).');
-  const own = version();
-  const other = (await readInventory(session)).hosts.find((host) => host.name !== name && host.version !== own);
+  const ownVersion = version();
+  const other = (await readInventory(session)).hosts.find((host) => host.name !== name && host.version !== ownVersion);
   if (other === undefined) return;
   throw new Refusal(
     409,
-    `This host has version ${own}, but ${other.name} has ${other.version}.`,
+    `This host has version ${ownVersion}, but ${other.name} has ${other.version}.`,
     'All hosts need the same version (step 1).',
   );
 }

@@ -15,7 +15,10 @@ export interface Mirror {
 
 const folder = '/etc/drbd.d';
 
-/** Null if this host has no DRBD. A container can see that of its machine, but has no devices for it. */
+/**
+ * Reads the state of this host's DRBD resources, or returns null if it has no DRBD. A container can see its host's
+ * DRBD, but has no devices for it.
+ */
 export function ownMirrors(): readonly Mirror[] | null {
   if (!existsSync('/proc/drbd') || !existsSync('/dev/mapper/control')) return null;
   const files = readdirSync(folder).filter((name) => name.endsWith('.res'));
@@ -26,6 +29,7 @@ export function ownMirrors(): readonly Mirror[] | null {
 }
 
 /**
+ * Combines DRBD's resource files with its status.
  * @param resources texts of files with one resource each (drbd.conf(5))
  * @param status `/proc/drbd` of DRBD 8.4, with lines like `10: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C
  *   r-----`

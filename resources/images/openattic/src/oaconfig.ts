@@ -79,7 +79,7 @@ const readToken = (): Promise<string> =>
 async function change(method: string, path: string, body: unknown): Promise<void> {
   const text = body === undefined ? '' : JSON.stringify(body);
   const headers = { authorization: `Token ${await readToken()}`, 'content-length': Buffer.byteLength(text) };
-  const answer = await new Promise<{ by?: string[]; error?: string; hint?: string | null }>((resolve, reject) => {
+  const result = await new Promise<{ by?: string[]; error?: string; hint?: string | null }>((resolve, reject) => {
     const sent = request(
       { host: '127.0.0.1', port: 8080, method, path: `/openattic/api/${path}`, headers },
       (response) => {
@@ -91,8 +91,8 @@ async function change(method: string, path: string, body: unknown): Promise<void
     sent.on('error', ({ message }) => reject(new Refusal(503, `The agent of this host does not respond: ${message}`)));
     sent.end(text);
   });
-  if (answer.by === undefined) throw new Refusal(409, answer.error ?? 'no answer', answer.hint ?? null);
-  const [first = '', ...rest] = answer.by;
+  if (result.by === undefined) throw new Refusal(409, result.error ?? 'no answer', result.hint ?? null);
+  const [first = '', ...rest] = result.by;
   print(
     rest.length === 0
       ? `Done by ${first}`

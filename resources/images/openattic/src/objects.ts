@@ -14,7 +14,7 @@ export interface Wanted {
   readonly pool?: string;
 }
 
-/** @throws Refusal with the reason */
+/** Validates the body of a request to create a pool or volume. @throws Refusal with the reason */
 export function readWanted(kind: Kind, body: unknown): Wanted {
   const { name, megs, host, pool } = (typeof body === 'object' && body !== null ? body : {}) as Record<string, unknown>;
   if (typeof name !== 'string' || !/^[a-z0-9][a-z0-9_-]{0,39}$/i.test(name))
@@ -53,7 +53,7 @@ export async function ownerOf(session: Session, kind: Kind, name: string): Promi
 
 /** Creates an object of this host: first its row, then the file, and neither if one fails. @throws Refusal */
 export function create(session: Session, kind: Kind, { name, megs, host, pool = '' }: Wanted): Promise<void> {
-  return together(session, async () => {
+  return inTransaction(session, async () => {
     if (kind === 'pools') {
       await insert(session, 'INSERT INTO pool (name, host, megs, type) VALUES ($1, $2, $3, $4)', [
         ...[name, host, megs, storage.types.pool],
@@ -76,7 +76,7 @@ export function create(session: Session, kind: Kind, { name, megs, host, pool = 
 
 /** Deletes an object of this host. @throws Refusal */
 export function remove(session: Session, kind: Kind, name: string): Promise<void> {
-  return together(session, async () => {
+  return inTransaction(session, async () => {
     if (kind === 'volumes') {
       const { rows } = await session.query<{ pool: string }>('DELETE FROM volume WHERE name = $1 RETURNING pool', [
         name,
@@ -93,7 +93,7 @@ export function remove(session: Session, kind: Kind, name: string): Promise<void
 
 /** Removes a host from the database, with everything it owns. Its files are not touched. @throws Refusal */
 export function removeHost(session: Session, name: string): Promise<void> {
-  return together(session, async () => {
+  return inTransaction(session, async () => {
     await session.query('DELETE FROM volume USING pool WHERE volume.pool = pool.name AND pool.host = $1', [name]);
     await session.query('DELETE FROM pool WHERE host = $1', [name]);
     await session.query('DELETE FROM disk WHERE host = $1', [name]);
@@ -112,7 +112,7 @@ async function insert(session: Session, query: string, values: readonly unknown[
   }
 }
 
-async function together(session: Session, work: () => Promise<void>): Promise<void> {
+async function inTransaction(session: Session, work: () => Promise<void>): Promise<void> {
   await session.query('BEGIN');
   try {
     await work();

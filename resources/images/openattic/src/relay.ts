@@ -16,7 +16,7 @@ export interface Relayed {
   readonly own: string;
 }
 
-/** Repeats a request on the host that owns the object. @throws Refusal if that does not respond */
+/** Forwards a request to the openATTIC host that owns the object. @throws Refusal if that host does not respond */
 export function relay(request: Relayed): Promise<{ readonly status: number; readonly body: unknown }> {
   const { method, path, body, token, owner, address, own } = request;
   return new Promise((resolve, reject) => {
@@ -25,10 +25,10 @@ export function relay(request: Relayed): Promise<{ readonly status: number; read
       let text = '';
       response.setEncoding('utf8').on('data', (piece: string) => (text += piece));
       response.on('end', () => {
-        const answer = JSON.parse(text) as { readonly by?: readonly string[] };
+        const parsed = JSON.parse(text) as { readonly by?: readonly string[] };
         resolve({
           status: response.statusCode ?? 500,
-          body: answer.by === undefined ? answer : { ...answer, by: [own, ...answer.by] },
+          body: parsed.by === undefined ? parsed : { ...parsed, by: [own, ...parsed.by] },
         });
       });
     });

@@ -54,8 +54,8 @@ function removeDisk(pool: string): void {
 }
 
 /** @throws Refusal with the program's own message */
-function run(program: string, ...words: readonly string[]): string {
-  const { status, stdout, stderr, error } = spawnSync(program, words, { encoding: 'utf8', timeout: 30_000 });
+function run(program: string, ...args: readonly string[]): string {
+  const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: 'utf8', timeout: 30_000 });
   if (status !== 0) throw new Refusal(409, `${program} failed: ${error?.message ?? stderr.trim()}`);
   return stdout.trim();
 }

@@ -8,7 +8,7 @@ export const version = (): string => readFileSync('/usr/share/openattic/version'
 
 const namesHint = 'Set a full name in /etc/hosts, e.g. "172.28.31.11 openattic01.yourdomain.com openattic01" (step 1).';
 
-/** The name by which this host owns its objects. @throws Refusal */
+/** Returns this host's fully qualified name, under which it owns its objects. @throws Refusal */
 export function hostName(): string {
   let name: string;
   try {
@@ -20,7 +20,8 @@ export function hostName(): string {
 }
 
 /**
- * openATTIC's own checks: a name with a domain, whose short form has fewer than 16 characters and not only digits.
+ * Validates a host name as openATTIC does: it needs a domain, and its short form must have fewer than 16 characters and
+ * not only digits.
  * @throws Refusal
  */
 export function checkedName(name: string): string {
@@ -33,8 +34,8 @@ export function checkedName(name: string): string {
 
 /** The address at which other hosts reach this one. @throws Refusal */
 export function ownAddress(): string {
-  const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
-  const own = all.find(({ family, internal }) => family === 'IPv4' && !internal);
-  if (own !== undefined) return own.address;
+  const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
+  const external = addresses.find(({ family, internal }) => family === 'IPv4' && !internal);
+  if (external !== undefined) return external.address;
   throw new Refusal(500, 'This host has no network.');
 }

@@ -5,7 +5,7 @@ import { bareAddress } from './ovn-env.ts';
 import type { Paths } from './paths.ts';
 import { issueCertificate, type KeyPair } from './x509.ts';
 
-const YEARS_10 = 3650;
+const VALIDITY_DAYS = 3650;
 
 /** The identity of this node as a member, stored in the state directory. */
 export interface Identity {
@@ -27,26 +27,26 @@ export interface Trusted {
   readonly certificate: string;
 }
 
-/** A certificate for one member, valid for its name and address. */
+/** Issues a certificate for one member, valid for its name and address. */
 export function newServerCertificate(name: string, address: string): KeyPair {
   return issueCertificate({
     subject: [
       ['O', 'MicroOVN'],
       ['CN', name],
     ],
-    days: YEARS_10,
+    days: VALIDITY_DAYS,
     alternativeNames: [name, bareAddress(address)],
   });
 }
 
-/** The certificate of a new cluster, named after its first member. */
+/** Issues the certificate of a new cluster, named after its first member. */
 export function newClusterCertificate(name: string): KeyPair {
   return issueCertificate({
     subject: [
       ['O', 'MicroOVN'],
       ['CN', name],
     ],
-    days: YEARS_10,
+    days: VALIDITY_DAYS,
     alternativeNames: [name],
   });
 }
@@ -59,7 +59,7 @@ export function saveIdentity(paths: Paths, identity: Identity): void {
   writeFlatYaml(paths.daemon, { name: identity.name, address: identity.address, encap_ip: identity.encapIp });
 }
 
-/** `null` if this node is not a member. */
+/** Loads this node's identity from the state directory, or returns `null` if the node is not a member. */
 export function loadIdentity(paths: Paths): Identity | null {
   const values = readFlatYaml(paths.daemon);
   if (values === null) return null;
@@ -81,12 +81,12 @@ export function loadIdentity(paths: Paths): Identity | null {
 /** Updates `truststore/` to match `members`. Only writes files that have changed. */
 export function saveTruststore(paths: Paths, members: readonly Trusted[]): void {
   mkdirSync(paths.truststore, { recursive: true, mode: 0o700 });
-  const former = new Set(trustFiles(paths));
+  const obsoleteFiles = new Set(trustFiles(paths));
   for (const { name, address, role, certificate } of members) {
-    former.delete(`${name}.yaml`);
+    obsoleteFiles.delete(`${name}.yaml`);
     writeFlatYaml(`${paths.truststore}/${name}.yaml`, { name, address, role, certificate });
   }
-  for (const file of former) rmSync(join(paths.truststore, file));
+  for (const file of obsoleteFiles) rmSync(join(paths.truststore, file));
 }
 
 const trustFiles = (paths: Paths): readonly string[] =>

@@ -9,11 +9,11 @@ import type { Member, Snapshot } from './snapshot.ts';
 /** Settings of a member from its bootstrap or join, and from the node's environment. */
 export interface MemberSettings {
   readonly electionTimer: number;
-  /** Called when the node is not a member any more. Ends this process; runit starts a new one. */
+  /** Called when the node has left the cluster. Exits this process, after which runit starts a new one. */
   readonly onRemoved: () => void;
 }
 
-/** What the background tasks and the peer server use of the `NodeMember` that starts them. */
+/** The interface through which the MicroOVN daemon's background tasks and peer server use this node's `NodeMember`. */
 export interface LocalMember {
   readonly paths: Paths;
   readonly identity: Identity;
@@ -24,7 +24,7 @@ export interface LocalMember {
   readonly isForgotten: boolean;
   self(snapshot: Snapshot): Member;
   callMember(address: string, call: PeerRequest): Promise<unknown>;
-  answers(member: Member, limit: number): Promise<boolean>;
+  answers(member: Member, timeoutMs: number): Promise<boolean>;
   enable(service: Service): Promise<ServiceChange>;
   disable(service: Service, allowLastCentral: boolean): Promise<ServiceChange>;
   adoptAuthority(): Promise<void>;

@@ -4,32 +4,32 @@ import { log } from './log.ts';
 import { wordsOf } from './refusal.ts';
 
 /** Maximum size of a log file in bytes. Older lines are in `NAME.log.1`, which has about the same size. */
-const LOG_LIMIT = 2 * 1024 * 1024;
-const EVERY = 60_000;
+const MAX_LOG_BYTES = 2 * 1024 * 1024;
+const CHECK_INTERVAL_MS = 60_000;
 
 /** Limits the size of the logs, for nodes that run for weeks. Checks them now and every minute. */
 export function keepLogsSmall(folder: string): void {
-  const look = () => {
+  const rotate = () => {
     try {
-      cutLogs(folder, LOG_LIMIT);
+      cutLogs(folder, MAX_LOG_BYTES);
     } catch (error) {
       log(`logs: ${wordsOf(error)}`);
     }
   };
-  look();
-  setInterval(look, EVERY).unref();
+  rotate();
+  setInterval(rotate, CHECK_INTERVAL_MS).unref();
 }
 
 /**
- * Copies each log longer than `limit` bytes to `NAME.log.1` and empties it. This does not disturb the daemons,
- * because they open their logs for appending (OVS: `vlog_set_log_file__` in lib/vlog.c). A line that is written
- * between the two steps is lost.
+ * Rotates logs: copies each one larger than `maxBytes` to `NAME.log.1` and truncates it. This does not disturb the
+ * daemons, because they open their logs for appending (OVS: `vlog_set_log_file__` in lib/vlog.c). A line that is
+ * written between the two steps is lost.
  */
-export function cutLogs(folder: string, limit: number): void {
+export function cutLogs(folder: string, maxBytes: number): void {
   if (!existsSync(folder)) return;
   for (const name of readdirSync(folder).filter((file) => file.endsWith('.log'))) {
     const file = join(folder, name);
-    if (statSync(file).size <= limit) continue;
+    if (statSync(file).size <= maxBytes) continue;
     copyFileSync(file, `${file}.1`);
     truncateSync(file);
   }

@@ -5,11 +5,14 @@ import { wordsOf } from './refusal.ts';
 import { log } from './log.ts';
 
 /** The daemon `microovnd`. Environment: STATE_DIR, MICROOVN_ELECTION_TIMER (milliseconds). */
-const DEFAULT_ELECTION_TIMER = 16_000;
+const DEFAULT_ELECTION_TIMER_MS = 16_000;
 
-const chosen = Number(process.env['MICROOVN_ELECTION_TIMER'] ?? DEFAULT_ELECTION_TIMER);
+const configuredMs = Number(process.env['MICROOVN_ELECTION_TIMER'] ?? DEFAULT_ELECTION_TIMER_MS);
 // ovsdb-server accepts 100 ms to 10 minutes (ovsdb/raft.c, ELECTION_MIN_MSEC and ELECTION_MAX_MSEC).
-const electionTimer = Number.isInteger(chosen) && chosen >= 100 && chosen <= 600_000 ? chosen : DEFAULT_ELECTION_TIMER;
+const electionTimer =
+  Number.isInteger(configuredMs) && configuredMs >= 100 && configuredMs <= 600_000
+    ? configuredMs
+    : DEFAULT_ELECTION_TIMER_MS;
 const daemon = new Daemon(pathsUnder(process.env['STATE_DIR'] ?? DEFAULT_STATE_DIR), electionTimer);
 
 log('security=true category=SYS event=sys_startup');

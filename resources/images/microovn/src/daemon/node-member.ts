@@ -24,7 +24,10 @@ import { log } from './log.ts';
 
 const RENEW_DAYS = 10;
 
-/** This node as a member of the cluster, with its background tasks. */
+/**
+ * This node as a member of the MicroOVN cluster. It owns the connection to the cluster database, the OVN services, the
+ * certificates and the background tasks.
+ */
 export class NodeMember implements LocalMember {
   readonly server: ClusterServer;
   readonly services: OvnServices;
@@ -33,7 +36,7 @@ export class NodeMember implements LocalMember {
   readonly #pinned: Pinned;
   readonly #heartbeat: Heartbeat;
   readonly #roles: RoleKeeper;
-  /** Changes of services, certificates and environment on this node, one at a time. */
+  /** Serialises changes to this node's services, certificates and environment. */
   readonly #work = new Queue();
   #listener: Server | null = null;
   #following = false;
@@ -59,7 +62,7 @@ export class NodeMember implements LocalMember {
     this.database = new ClusterDatabase(() => databaseSources(this));
     this.#heartbeat = new Heartbeat(this);
     this.#roles = new RoleKeeper(this);
-    this.database.onChange(() => this.#follow());
+    this.database.onChange(() => this.#onDatabaseChange());
   }
 
   /** Listens on the daemon's port. */
@@ -117,7 +120,7 @@ export class NodeMember implements LocalMember {
     return callPeer(address, this.#pinned, call);
   }
 
-  /** Whether the daemon of a member responds. */
+  /** Checks whether the daemon of a member responds, even with an error. */
   async answers(member: Member, limit: number): Promise<boolean> {
     if (member.name === this.identity.name) return true;
     try {
@@ -145,7 +148,7 @@ export class NodeMember implements LocalMember {
       const { services, name } = this.self(snapshot);
       if (services.includes(service)) throw new Refusal(409, 'this service is already enabled');
       await this.services.start([service], centralAddresses(snapshot), authorityOf(snapshot));
-      return this.#record(name, (now) => [...now, service]);
+      return this.#record(name, (current) => [...current, service]);
     });
   }
 
@@ -162,16 +165,16 @@ export class NodeMember implements LocalMember {
       if (service === 'central' && !others && !allowLastCentral)
         throw new Refusal(409, 'cannot disable last central node without explicit confirmation');
       await this.services.stop(service, others);
-      return this.#record(name, (now) => now.filter((other) => other !== service));
+      return this.#record(name, (current) => current.filter((other) => other !== service));
     });
   }
 
-  async #record(name: string, next: (now: readonly Service[]) => readonly Service[]): Promise<ServiceChange> {
+  async #record(name: string, next: (current: readonly Service[]) => readonly Service[]): Promise<ServiceChange> {
     await this.database.change((snapshot) => [
       updateMember(name, { services: set(next(this.self(snapshot).services)) }),
     ]);
     const after = await this.database.ready();
-    const environmentGenerated = await this.#environment(after);
+    const environmentGenerated = await this.#updateEnvironment(after);
     return {
       centrals: after.members.filter((member) => member.services.includes('central')).length,
       environmentGenerated,
@@ -219,11 +222,11 @@ export class NodeMember implements LocalMember {
       }
     };
     const snapshot = this.database.snapshot;
-    const mine = snapshot?.members.find((member) => member.name === this.identity.name);
-    const running = mine === undefined ? [] : [...mine.services, ...mine.planned];
+    const ownRecord = snapshot?.members.find((member) => member.name === this.identity.name);
+    const running = ownRecord === undefined ? [] : [...ownRecord.services, ...ownRecord.planned];
     for (const service of ['chassis', 'central', 'switch'] as const) {
       if (!running.includes(service)) continue;
-      if (mine?.services.includes(service) === true) {
+      if (ownRecord?.services.includes(service) === true) {
         await step(`disable ${service}`, () => this.disable(service, false));
       } else await step(`stop ${service}`, () => this.services.stop(service, true));
     }
@@ -242,7 +245,7 @@ export class NodeMember implements LocalMember {
   }
 
   /** Called after each change of the database. Updates the trusted members, the certificates and the environment. */
-  #follow(): void {
+  #onDatabaseChange(): void {
     const snapshot = this.database.snapshot;
     if (snapshot === null || this.#leaving) return;
     if (snapshot.members.length > 0) this.trust(snapshot.members);
@@ -250,18 +253,18 @@ export class NodeMember implements LocalMember {
     this.#following = true;
     void this.exclusively(async () => {
       this.#following = false;
-      const now = this.database.snapshot;
-      if (now === null || this.#leaving) return;
-      const mine = now.members.find((member) => member.name === this.identity.name);
+      const current = this.database.snapshot;
+      if (current === null || this.#leaving) return;
+      const ownRecord = current.members.find((member) => member.name === this.identity.name);
       // Do not change services during a bootstrap or join.
-      if (mine === undefined || mine.planned.length > 0) return;
-      const authority = authorityOf(now);
-      if (!this.pki.trusts(authority.certificate)) this.pki.adopt(certificatesFor(mine.services), authority);
-      await this.#environment(now);
+      if (ownRecord === undefined || ownRecord.planned.length > 0) return;
+      const authority = authorityOf(current);
+      if (!this.pki.trusts(authority.certificate)) this.pki.adopt(certificatesFor(ownRecord.services), authority);
+      await this.#updateEnvironment(current);
     }).catch((error: unknown) => log(`environment: ${wordsOf(error)}`));
   }
 
-  async #environment(snapshot: Snapshot): Promise<boolean> {
+  async #updateEnvironment(snapshot: Snapshot): Promise<boolean> {
     const centrals = announcedAddresses(snapshot);
     if (!this.services.writeEnvironment(centrals)) return false;
     await this.services.follow(this.self(snapshot).services, centrals);

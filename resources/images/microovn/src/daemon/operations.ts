@@ -5,7 +5,10 @@ import { EXTENSIONS, SCHEMA_VERSIONS } from './peer-api.ts';
 import { configKey, type Member, type Snapshot } from './snapshot.ts';
 import type { KeyPair } from './x509.ts';
 
-/** Operations on the cluster database (RFC 7047 section 5.2). */
+/**
+ * How many members get `central` by default. This module builds the OVSDB operations on the cluster database (RFC 7047
+ * section 5.2).
+ */
 
 const PLACED_CENTRALS = 3;
 
@@ -17,7 +20,7 @@ export interface NewMember {
   readonly planned: readonly Service[];
 }
 
-/** @param snapshot `null` in a new database */
+/** Builds the operation that adds a member in the role `PENDING`. @param snapshot `null` in a new database */
 export function insertMember(member: NewMember, snapshot: Snapshot | null): Operation {
   const { name, address, certificate, encapIp, planned } = member;
   const row = {
@@ -44,7 +47,7 @@ export function deleteMember(name: string): Operation {
   return { op: 'delete', table: 'Member', where: [['name', '==', name]] };
 }
 
-/** Initial contents of a new database. */
+/** Builds the operations that create the initial contents of a new database. */
 export function foundCluster(first: NewMember, authority: KeyPair, autoRenew: boolean): readonly Operation[] {
   return [
     { op: 'insert', table: 'Cluster', row: { generation: 1 } },
@@ -99,8 +102,8 @@ export function set(values: readonly string[]): Operation[string] {
 }
 
 /**
- * Default services of a joining member. It gets `central` if fewer than three members have it or are about to,
- * and `ovn.central-ips` is not set.
+ * Chooses the default services of a joining member. It gets `central` if fewer than three members have it or are about
+ * to, and `ovn.central-ips` is not set.
  */
 export function placement(snapshot: Snapshot): readonly Service[] {
   const placed = snapshot.members.filter(({ services, planned }) => [...services, ...planned].includes('central'));
@@ -121,8 +124,8 @@ export function centralAddresses(snapshot: Snapshot): readonly string[] {
 }
 
 /**
- * The addresses for OVN's clients. Members that are still joining count, so that clients need not start again when they
- * are done.
+ * Lists the database addresses for OVN's clients. Members that are still joining are included, so that clients need not
+ * restart when the join completes.
  */
 export function announcedAddresses(snapshot: Snapshot): readonly string[] {
   const members = snapshot.members.map((member) => ({ ...member, services: [...member.services, ...member.planned] }));

@@ -21,7 +21,7 @@ export function bracketed(address: string): string {
   return isIPv6(address) ? `[${address}]` : address;
 }
 
-/** `ip:port` or `[ip]:port` without its port and brackets. */
+/** Strips the port and brackets from `ip:port` or `[ip]:port`. */
 export function bareAddress(address: string): string {
   return address.slice(0, address.lastIndexOf(':')).replace(/^\[|\]$/g, '');
 }

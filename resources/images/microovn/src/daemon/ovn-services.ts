@@ -19,7 +19,7 @@ const databases = {
   nb: { name: 'OVN_Northbound', unit: 'ovn-ovsdb-server-nb', raftPort: 6643, client: NB_PORT },
   sb: { name: 'OVN_Southbound', unit: 'ovn-ovsdb-server-sb', raftPort: 6644, client: SB_PORT },
 } as const;
-const both: readonly OvnDatabase[] = ['nb', 'sb'];
+const bothDatabases: readonly OvnDatabase[] = ['nb', 'sb'];
 
 /** Settings of this member for OVN and OVS. */
 export interface LocalMember {
@@ -36,7 +36,7 @@ export interface LocalMember {
  * Time limit for joining a database cluster, in ms. Longer than two elections with MicroOVN's election timer of
  * 16 s.
  */
-const CONNECT_LIMIT = 60_000;
+const CONNECT_TIMEOUT_MS = 60_000;
 
 /** Starts, stops and configures OVN and OVS on this member. Its methods must not be called at the same time. */
 export class OvnServices {
@@ -46,7 +46,7 @@ export class OvnServices {
     private readonly paths: Paths,
     private readonly member: LocalMember,
     private readonly pki: Pki,
-    /** The addresses that clients get, once the cluster database has answered. */
+    /** Returns the database addresses for clients, or null until the cluster database has responded. */
     private readonly announced: () => readonly string[] | null,
   ) {
     this.#local = bareAddress(member.address);
@@ -67,15 +67,15 @@ export class OvnServices {
     const setUpSwitch = async () => {
       if (!hasSwitch && !hasChassis) return;
       await until('the database of Open vSwitch', 10_000, async () => existsSync(this.paths.switchSocket) || null);
-      await this.#settings(hasChassis);
+      await this.#configureSwitch(hasChassis);
     };
     const results = await Promise.allSettled([central ? this.#startDatabases(centrals) : null, setUpSwitch()]);
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     // The clients start last: a refused connection costs them a second, and a changed address restarts ovn-northd.
-    const all = remotes();
-    this.writeEnvironment(all);
+    const finalRemotes = remotes();
+    this.writeEnvironment(finalRemotes);
     if (central) await supervisor.start('ovn-northd');
-    await this.setRemote(all);
+    await this.setRemote(finalRemotes);
     if (hasChassis) await supervisor.start('chassis');
     log('services: all are started');
   }
@@ -88,11 +88,11 @@ export class OvnServices {
         this.pki.remove(['ovnnb', 'ovnsb', 'ovn-northd']);
         return;
       case 'chassis':
-        await this.#end('chassis', 'ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), []);
+        await this.#shutDown('chassis', 'ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), []);
         this.pki.remove(['ovn-controller']);
         return;
       case 'switch':
-        await this.#end('switch', 'ovs-vswitchd', join(this.paths.switchRun, 'ovs-vswitchd.pid'), ['--cleanup']);
+        await this.#shutDown('switch', 'ovs-vswitchd', join(this.paths.switchRun, 'ovs-vswitchd.pid'), ['--cleanup']);
         await supervisor.stop('switch-database');
     }
   }
@@ -118,7 +118,7 @@ export class OvnServices {
     if (services.includes('central')) await step('northd', () => supervisor.restart('ovn-northd'));
     if (services.includes('chassis')) {
       await step('controller', () =>
-        this.#tell('ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), this.paths.ovnRun, [
+        this.#sendControlCommand('ovn-controller', join(this.paths.ovnRun, 'ovn-controller.pid'), this.paths.ovnRun, [
           'sb-cluster-state-reset',
         ]),
       );
@@ -139,8 +139,8 @@ export class OvnServices {
   }
 
   /**
-   * Schema version of the running database.
-   * @param centrals addresses without port of the members to ask, one after the other
+   * Queries the schema version of the running database.
+   * @param centrals addresses without port of the members to try in turn
    */
   async activeSchema(database: OvnDatabase, centrals: readonly string[]): Promise<string> {
     const { name, client } = databases[database];
@@ -158,10 +158,11 @@ export class OvnServices {
   }
 
   /**
+   * Configures Open vSwitch for OVN.
    * @param withBridge also creates br-int. If ovn-controller has to create it, its first connection fails and costs a
    *   second
    */
-  async #settings(withBridge: boolean): Promise<void> {
+  async #configureSwitch(withBridge: boolean): Promise<void> {
     const datapath = process.env['QUORATE_DATAPATH'] ?? 'netdev';
     const ids = {
       'system-id': this.member.name,
@@ -181,12 +182,12 @@ export class OvnServices {
   async #startDatabases(centrals: readonly string[]): Promise<void> {
     const others = centrals.filter((address) => address !== this.#local);
     mkdirSync(this.paths.central, { recursive: true, mode: 0o700 });
-    await Promise.all(both.map((database) => this.#makeFile(database, others)));
-    await supervisor.start(...both.map((database) => databases[database].unit));
+    await Promise.all(bothDatabases.map((database) => this.#makeFile(database, others)));
+    await supervisor.start(...bothDatabases.map((database) => databases[database].unit));
     await Promise.all(
-      both.map(async (database) => {
+      bothDatabases.map(async (database) => {
         const { name } = databases[database];
-        await untilServer(this.#socket(database), name, 'connected', CONNECT_LIMIT);
+        await untilServer(this.#socket(database), name, 'connected', CONNECT_TIMEOUT_MS);
         log(`services: ${name} is connected`);
       }),
     );
@@ -211,7 +212,7 @@ export class OvnServices {
     await supervisor.stop('ovn-northd');
     if (others) {
       await Promise.all(
-        both.map(async (database) => {
+        bothDatabases.map(async (database) => {
           const { name } = databases[database];
           try {
             const control = join(this.paths.ovnRun, `ovn${database}_db.ctl`);
@@ -222,19 +223,19 @@ export class OvnServices {
         }),
       );
     }
-    await supervisor.stop(...both.map((database) => databases[database].unit));
+    await supervisor.stop(...bothDatabases.map((database) => databases[database].unit));
     const stamp = new Date().toISOString().replace('T', '_').replace(/\..*/, '').replaceAll(':', '-');
-    for (const database of both) {
+    for (const database of bothDatabases) {
       const file = this.#file(database);
       if (existsSync(file)) renameSync(file, file.replace(/\.db$/, `_backup_${stamp}.db`));
     }
   }
 
   /** Lets a daemon shut down cleanly, so that it removes what it has created. */
-  async #end(unit: supervisor.Unit, daemon: string, pidFile: string, args: readonly string[]): Promise<void> {
+  async #shutDown(unit: supervisor.Unit, daemon: string, pidFile: string, args: readonly string[]): Promise<void> {
     try {
       await supervisor.once(unit);
-      await this.#tell(daemon, pidFile, join(pidFile, '..'), ['exit', ...args]);
+      await this.#sendControlCommand(daemon, pidFile, join(pidFile, '..'), ['exit', ...args]);
       await until(`${daemon} to end`, 5000, async () => (existsSync(pidFile) ? null : true));
     } catch (error) {
       log(`${unit}: did not exit cleanly: ${wordsOf(error)}`);
@@ -242,7 +243,12 @@ export class OvnServices {
     await supervisor.stop(unit);
   }
 
-  async #tell(daemon: string, pidFile: string, folder: string, command: readonly string[]): Promise<void> {
+  async #sendControlCommand(
+    daemon: string,
+    pidFile: string,
+    folder: string,
+    command: readonly string[],
+  ): Promise<void> {
     const pid = readFileSync(pidFile, 'utf8').trim();
     const [method = '', ...args] = command;
     await unixctl(join(folder, `${daemon}.${pid}.ctl`), method, args);

@@ -4,7 +4,10 @@ import { CONTROL_SOCKET } from '../api.ts';
 /** All paths of a node. The names are those of MicroOVN's snap. */
 export type Paths = ReturnType<typeof pathsUnder>;
 
-/** @param state the state directory. Its parent is the common directory */
+/**
+ * Builds the paths that the MicroOVN daemon uses.
+ * @param state the state directory, whose parent is the common directory
+ */
 export function pathsUnder(state: string) {
   const common = dirname(state);
   const data = join(common, 'data');

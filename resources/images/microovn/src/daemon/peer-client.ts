@@ -17,8 +17,9 @@ export interface PeerRequest {
 }
 
 /**
+ * Sends a request to another member's daemon, and returns the parsed response.
  * @param address `ip:port`
- * @throws Refusal if the member responds with an error, Error `Get "https://…": <cause>` if it does not respond
+ * @throws DaemonApiError if the member responds with an error, Error `Get "https://…": <cause>` if it does not respond
  */
 export async function callPeer(address: string, pinned: Pinned, call: PeerRequest): Promise<unknown> {
   const url = `https://${address}${call.path}`;

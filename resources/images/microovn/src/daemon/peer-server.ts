@@ -13,28 +13,29 @@ import type { RestHandler, RestInput } from './rest.ts';
 import { configKey } from './snapshot.ts';
 import { fingerprint } from './x509.ts';
 
-/** The handlers for HTTPS requests from other nodes. */
+/** Builds the handlers for HTTPS requests from the MicroOVN daemons of other nodes. */
 export function peerRoutes(member: LocalMember): Readonly<Record<string, RestHandler>> {
   /** Accepts only members, which are identified by their certificate. */
   const trusted =
     (handler: RestHandler): RestHandler =>
     (input) => {
-      const shown = fingerprint(certificateOf(input));
-      if (!member.trusted.some((other) => fingerprint(other.certificate) === shown))
+      const presented = fingerprint(getPeerCertificate(input));
+      if (!member.trusted.some((other) => fingerprint(other.certificate) === presented))
         throw new Refusal(403, 'not authorized');
       return handler(input);
     };
   const service = (input: RestInput) => input.params['name'] as Service;
   return {
     'GET /core/1.0/ready': trusted(() => Promise.resolve(null)),
-    'POST /core/internal/cluster': (input) => acceptJoin(member, joinRequestOf(input.body), certificateOf(input)),
+    'POST /core/internal/cluster': (input) =>
+      acceptJoin(member, parseJoinRequest(input.body), getPeerCertificate(input)),
     // Used by a node whose join has failed. Its certificate proves that it is this member.
     'DELETE /core/internal/cluster/:name': async (input) => {
-      const shown = fingerprint(certificateOf(input));
+      const presented = fingerprint(getPeerCertificate(input));
       await member.database.change((snapshot) => {
         const record = snapshot.members.find(({ name }) => name === input.params['name']);
         if (record === undefined) return [];
-        if (fingerprint(record.certificate) !== shown) throw new Refusal(403, 'not authorized');
+        if (fingerprint(record.certificate) !== presented) throw new Refusal(403, 'not authorized');
         return [deleteMember(record.name)];
       });
     },
@@ -50,7 +51,7 @@ export function peerRoutes(member: LocalMember): Readonly<Record<string, RestHan
     'GET /1.0/ovsdb/schema/:database/expected': trusted((input) =>
       Promise.resolve({ version: expectedSchema(input.params['database'] as OvnDatabase) }),
     ),
-    'PUT /core/internal/certificates': trusted((input) => reissueAll(member, authorityIn(input.body))),
+    'PUT /core/internal/certificates': trusted((input) => reissueAll(member, parseAuthority(input.body))),
   };
 }
 
@@ -60,7 +61,7 @@ export function peerRoutes(member: LocalMember): Readonly<Record<string, RestHan
  */
 export async function reissueAll(member: LocalMember, authority: string): Promise<Reissued> {
   const snapshot = await member.database.when(
-    (now) => (now.config.get(configKey.caCertificate) === authority ? now : null),
+    (current) => (current.config.get(configKey.caCertificate) === authority ? current : null),
     5000,
     'the new CA has not reached this member',
   );
@@ -69,20 +70,20 @@ export async function reissueAll(member: LocalMember, authority: string): Promis
   return { services: names.map((name) => ({ name, success: true })) };
 }
 
-function certificateOf(input: RestInput): X509Certificate {
-  const shown = (input.request.socket as TLSSocket).getPeerX509Certificate();
-  if (shown === undefined) throw new Refusal(403, 'not authorized');
-  return shown;
+function getPeerCertificate(input: RestInput): X509Certificate {
+  const presented = (input.request.socket as TLSSocket).getPeerX509Certificate();
+  if (presented === undefined) throw new Refusal(403, 'not authorized');
+  return presented;
 }
 
-function joinRequestOf(body: unknown): JoinRequest {
+function parseJoinRequest(body: unknown): JoinRequest {
   const value = body as Partial<JoinRequest> | null;
   const texts = [value?.name, value?.address, value?.secret, value?.encapIp];
   if (value === null || texts.some((text) => typeof text !== 'string')) throw new Refusal(400, 'not a join request');
   return value as JoinRequest;
 }
 
-function authorityIn(body: unknown): string {
+function parseAuthority(body: unknown): string {
   const { certificate } = (body ?? {}) as { certificate?: unknown };
   if (typeof certificate !== 'string') throw new Refusal(400, 'not a CA certificate');
   return certificate;

@@ -7,7 +7,7 @@ import { expiry, hasKey, isIssuedBy, issueCertificate, type KeyPair } from './x5
 
 const CA_DAYS = 3650;
 const SERVICE_DAYS = 730;
-const DAY = 86_400_000;
+const DAY_MS = 86_400_000;
 
 /** Creates a CA for the OVN certificates, valid for ten years like MicroOVN's. */
 export function newAuthority(): KeyPair {
@@ -102,9 +102,9 @@ export class Pki {
     return names.filter((name) => {
       if (!existsSync(this.certificatePath(name)) || !existsSync(this.keyPath(name))) return true;
       const certificate = readFileSync(this.certificatePath(name), 'utf8');
-      const isWhole =
+      const isConsistent =
         isIssuedBy(certificate, authority) && hasKey(certificate, readFileSync(this.keyPath(name), 'utf8'));
-      return !isWhole || endsWithin(certificate, days);
+      return !isConsistent || endsWithin(certificate, days);
     });
   }
 
@@ -121,8 +121,9 @@ export class Pki {
   }
 
   /**
-   * @param enabled names of the certificates this member has
-   * @throws Refusal 500 if the CA certificate is missing
+   * Describes this member's certificates.
+   * @param enabled their names
+   * @throws DaemonApiError 500 if the CA certificate is missing
    */
   list(enabled: readonly CertificateName[], autoRenew: boolean): Certificates {
     if (!existsSync(this.caPath)) throw new Refusal(500, `open ${this.caPath}: no such file or directory`);
@@ -132,11 +133,11 @@ export class Pki {
         ? {
             cert: file(this.certificatePath(name)),
             key: file(this.keyPath(name)),
-            expires: expiryOf(this.certificatePath(name)),
+            expires: readExpiry(this.certificatePath(name)),
           }
         : null;
     return {
-      ca: { cert: file(this.caPath), autoRenew, expires: expiryOf(this.caPath) },
+      ca: { cert: file(this.caPath), autoRenew, expires: readExpiry(this.caPath) },
       services: {
         ovnnb: entry('ovnnb'),
         ovnsb: entry('ovnsb'),
@@ -148,7 +149,7 @@ export class Pki {
   }
 }
 
-function expiryOf(path: string): number | null {
+function readExpiry(path: string): number | null {
   try {
     return expiry(readFileSync(path, 'utf8')).getTime();
   } catch {
@@ -158,5 +159,5 @@ function expiryOf(path: string): number | null {
 
 /** Whether a certificate has expired, or will within this number of days. */
 export function endsWithin(certificate: string, days: number): boolean {
-  return expiry(certificate).getTime() < Date.now() + days * DAY;
+  return expiry(certificate).getTime() < Date.now() + days * DAY_MS;
 }

@@ -1,4 +1,4 @@
-/** The error for a refused request, with MicroOVN's message. It is sent as an `ApiError`. */
+/** The error for a request that the MicroOVN daemon refuses, with MicroOVN's message. It is sent as an `ApiError`. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
 
@@ -11,13 +11,13 @@ export class Refusal extends Error {
   }
 }
 
-/** The response of a member that was removed by force and has come back. */
+/** Creates the error with which a member responds after it was removed by force and has come back. */
 export function forgotten(name: string): Refusal {
   const reset = `reset it first with "microovn cluster remove ${name}" on ${name} itself`;
   return new Refusal(409, `${name} was removed from the cluster by force. To let it join again, ${reset}`);
 }
 
-/** The message of a thrown value. */
+/** Returns the message of a thrown value. */
 export function wordsOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : String(thrown);
 }

@@ -4,31 +4,35 @@ import { forgotten, Refusal, wordsOf } from './refusal.ts';
 import type { Snapshot } from './snapshot.ts';
 import { log } from './log.ts';
 
-const LEAVE_LIMIT = 60_000;
-const HAND_OVER_LIMIT = 20_000;
-const PROBE_LIMIT = 2000;
+const LEAVE_TIMEOUT_MS = 60_000;
+const VOTE_TRANSFER_TIMEOUT_MS = 20_000;
+const PROBE_TIMEOUT_MS = 2000;
 
 /**
- * Waits until the cluster can keep its database without this member's vote. With two members, the other one has
- * no vote yet. With three, one of them has to give up its vote first. The leader assigns the roles as if this
- * member was already gone, and this function waits until they are active.
- * @throws Refusal `Found no voters to transfer leadership to` if no other member can take over. Then this
- * member stays
+ * Waits until the cluster database no longer needs this member's vote. With two members, the other one has to get a
+ * vote; with three, one has to give up its vote. The leader assigns the roles as if this member were already gone, and
+ * this function waits until they are in effect.
+ * @throws DaemonApiError `Found no voters to transfer leadership to` if no other member can take over, in which case
+ *   this member stays
  */
 export async function handOver(member: LocalMember): Promise<void> {
   if (member.server.mode !== 'raft') return;
   const { name } = member.identity;
   const { database } = member;
   const others = (await database.ready()).members.filter((other) => other.name !== name);
-  const answers = await Promise.all(others.map((other) => member.answers(other, PROBE_LIMIT)));
-  if (!answers.includes(true)) throw new Refusal(500, NO_VOTERS);
+  const responses = await Promise.all(others.map((other) => member.answers(other, PROBE_TIMEOUT_MS)));
+  if (!responses.includes(true)) throw new Refusal(500, NO_VOTERS);
   let before = 0;
   await database.change((snapshot) => {
     before = member.self(snapshot).lastHeartbeat;
     return [updateMember(name, { leaving: true })];
   });
   try {
-    await database.when((now) => (isHandedOver(now, name, before) ? true : null), HAND_OVER_LIMIT, NO_VOTERS);
+    await database.when(
+      (current) => (isHandedOver(current, name, before) ? true : null),
+      VOTE_TRANSFER_TIMEOUT_MS,
+      NO_VOTERS,
+    );
   } catch (error) {
     await database
       .change(() => [updateMember(name, { leaving: false })])
@@ -81,7 +85,7 @@ export async function removeMember(member: LocalMember, name: string, force: boo
   }
   try {
     const path = '/core/internal/hooks/pre-remove';
-    await member.callMember(target.address, { method: 'POST', path, connectLimit: 3000, limit: LEAVE_LIMIT });
+    await member.callMember(target.address, { method: 'POST', path, connectLimit: 3000, limit: LEAVE_TIMEOUT_MS });
   } catch (error) {
     if (!force) throw new Refusal(500, wordsOf(error));
     log(`remove: ${name} by force: ${wordsOf(error)}`);
@@ -89,7 +93,7 @@ export async function removeMember(member: LocalMember, name: string, force: boo
     if (target.role === 'voter' && member.server.mode === 'raft') await member.server.kick(target.address);
   }
   await member.database.when(
-    (now) => (now.members.some((other) => other.name === name) ? null : true),
+    (current) => (current.members.some((other) => other.name === name) ? null : true),
     10_000,
     'context deadline exceeded',
   );

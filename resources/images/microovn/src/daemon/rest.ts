@@ -15,16 +15,19 @@ export interface RestInput {
 
 export type RestHandler = (input: RestInput) => Promise<unknown>;
 
-const BODY_LIMIT = 1024 * 1024;
+const MAX_BODY_BYTES = 1024 * 1024;
 
-/** @param routes by `METHOD /path/:parameter` */
+/**
+ * Creates an HTTP request listener that dispatches to JSON handlers.
+ * @param routes the handlers by `METHOD /path/:parameter`
+ */
 export function restListener(routes: Readonly<Record<string, RestHandler>>): RequestListener {
   const table = Object.entries(routes).map(([route, handler]) => {
     const [method = '', path = ''] = route.split(' ');
     return { method, segments: path.split('/'), handler };
   });
   return (request, response) => {
-    void answer(table, request, response);
+    void handleRequest(table, request, response);
   };
 }
 
@@ -34,7 +37,11 @@ interface Route {
   readonly handler: RestHandler;
 }
 
-async function answer(table: readonly Route[], request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function handleRequest(
+  table: readonly Route[],
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   try {
     const url = new URL(request.url ?? '/', 'http://control.socket');
     const path = url.pathname.split('/').map(decodeURIComponent);
@@ -48,7 +55,7 @@ async function answer(table: readonly Route[], request: IncomingMessage, respons
     const params = Object.fromEntries(
       route.segments.flatMap((segment, i) => (segment.startsWith(':') ? [[segment.slice(1), path[i] ?? '']] : [])),
     );
-    const body = await bodyOf(request);
+    const body = await readJsonBody(request);
     const value = await route.handler({
       params,
       query: Object.fromEntries(url.searchParams),
@@ -64,12 +71,12 @@ async function answer(table: readonly Route[], request: IncomingMessage, respons
   }
 }
 
-async function bodyOf(request: IncomingMessage): Promise<unknown> {
+async function readJsonBody(request: IncomingMessage): Promise<unknown> {
   const pieces: Buffer[] = [];
   let length = 0;
   for await (const piece of request as AsyncIterable<Buffer>) {
     length += piece.length;
-    if (length > BODY_LIMIT) throw new Refusal(413, 'Request body too large');
+    if (length > MAX_BODY_BYTES) throw new Refusal(413, 'Request body too large');
     pieces.push(piece);
   }
   const text = Buffer.concat(pieces).toString('utf8');

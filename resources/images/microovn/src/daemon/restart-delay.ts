@@ -1,18 +1,18 @@
 /**
- * Milliseconds. runsv sleeps for a second if a service ends less than a second after its start (runit 2.1.2). The rest
- * is a margin.
+ * runsv sleeps for a second if a service exits less than a second after its start (runit 2.1.2). This is that second
+ * plus a margin.
  */
-const minimumRun = 1020;
+const minimumRunMs = 1020;
 
 /** The TAI64 label of 1970, as runit writes it. */
 const epoch = 2n ** 62n + 10n;
 
 /**
- * Milliseconds until a service can be restarted without that sleep.
- * @param status the file `supervise/status`, which begins with the time of the last start or end as TAI64N
+ * Returns how long to wait before a service can be restarted without that sleep.
+ * @param status the file `supervise/status`, which begins with the time of the last start or exit as TAI64N
  */
 export function restartDelay(status: Buffer, now: number): number {
   const since = Number(status.readBigUInt64BE(0) - epoch) * 1000 + status.readUInt32BE(8) / 1e6;
   // A start in the future means that the clock was set back.
-  return since > now + 1 ? 0 : Math.max(0, Math.ceil(since + minimumRun - now));
+  return since > now + 1 ? 0 : Math.max(0, Math.ceil(since + minimumRunMs - now));
 }

@@ -5,34 +5,37 @@ import type { Assignment } from './roles.ts';
 import type { Member, Snapshot } from './snapshot.ts';
 import { log } from './log.ts';
 
-const RETRY = 3000;
-const LOOK = 1000;
+const RETRY_DELAY_MS = 3000;
+const POLL_INTERVAL_MS = 1000;
 /** How long a server that has just started can take to connect, in ms: several election timers. */
-const CONTACT_LIMIT = 5000;
+const CONTACT_TIMEOUT_MS = 5000;
 
-/** Applies the role that the leader assigned to this member, and records it when it is done. */
+/**
+ * Applies the database role (voter, stand-by or spare) that the leader assigned to this MicroOVN member, and records it
+ * once it is in effect.
+ */
 export class RoleKeeper {
   #running = false;
   #again = false;
   #stopped = false;
   #retry: NodeJS.Timeout | null = null;
-  readonly #look: NodeJS.Timeout;
+  readonly #pollTimer: NodeJS.Timeout;
 
   constructor(private readonly member: LocalMember) {
     member.database.onChange(() => void this.#run());
-    // The node's own server can become ready later than another one, without an event. Only the own server
+    // Poll this node's own server, which can become ready later than another without any event. Only a session with it
     // shows whether this node leads.
-    this.#look = setInterval(() => {
+    this.#pollTimer = setInterval(() => {
       const { database, server } = this.member;
       if (!database.usesLocal && server.mode === 'raft')
         void server.isConnected().then((is) => is && !this.#stopped && database.reselect());
-    }, LOOK);
-    this.#look.unref();
+    }, POLL_INTERVAL_MS);
+    this.#pollTimer.unref();
   }
 
   stop(): void {
     this.#stopped = true;
-    clearInterval(this.#look);
+    clearInterval(this.#pollTimer);
     if (this.#retry !== null) clearTimeout(this.#retry);
   }
 
@@ -43,30 +46,30 @@ export class RoleKeeper {
     while (this.#again && !this.#stopped) {
       this.#again = false;
       const snapshot = this.member.database.snapshot;
-      const mine = snapshot?.members.find(({ name }) => name === this.member.identity.name);
-      if (snapshot === null || mine === undefined || mine.assignment === null) continue;
+      const ownRecord = snapshot?.members.find(({ name }) => name === this.member.identity.name);
+      if (snapshot === null || ownRecord === undefined || ownRecord.assignment === null) continue;
       try {
-        await this.#become(mine.assignment, mine, snapshot);
+        await this.#become(ownRecord.assignment, ownRecord, snapshot);
       } catch (error) {
-        log(`role: ${mine.assignment}: ${wordsOf(error)}`);
-        this.#later();
+        log(`role: ${ownRecord.assignment}: ${wordsOf(error)}`);
+        this.#scheduleRetry();
       }
     }
     this.#running = false;
   }
 
-  async #become(role: Assignment, mine: Member, snapshot: Snapshot): Promise<void> {
+  async #become(role: Assignment, ownRecord: Member, snapshot: Snapshot): Promise<void> {
     const { server, database } = this.member;
-    const voters = snapshot.members.filter((other) => other.role === 'voter' && other.name !== mine.name);
+    const voters = snapshot.members.filter((other) => other.role === 'voter' && other.name !== ownRecord.name);
     const addresses = voters.map(({ address }) => address);
     switch (role) {
       case 'voter': {
-        const votes = server.mode === 'raft' && (mine.role === 'voter' || (await server.isConnected()));
+        const votes = server.mode === 'raft' && (ownRecord.role === 'voter' || (await server.isConnected()));
         if (!votes) {
           // Without another voter, this would create a separate database.
           if (addresses.length === 0) return;
           log(`role: becomes a voter beside ${addresses.join(', ')}`);
-          await server.join(mine.address, addresses);
+          await server.join(ownRecord.address, addresses);
           database.reselect();
         }
         break;
@@ -80,9 +83,9 @@ export class RoleKeeper {
         else if (server.mode === 'relay') await server.stop();
         break;
     }
-    if (mine.role !== role) {
+    if (ownRecord.role !== role) {
       log(`role: is ${role} now`);
-      await database.change(() => [updateMember(mine.name, { role })]);
+      await database.change(() => [updateMember(ownRecord.name, { role })]);
     }
   }
 
@@ -95,7 +98,7 @@ export class RoleKeeper {
     const { server, database } = this.member;
     log('role: gives up its vote');
     try {
-      await server.connected(CONTACT_LIMIT);
+      await server.connected(CONTACT_TIMEOUT_MS);
       await server.leave();
     } catch (error) {
       log(`role: its server was removed already: ${wordsOf(error)}`);
@@ -104,8 +107,8 @@ export class RoleKeeper {
     database.reselect();
   }
 
-  #later(): void {
+  #scheduleRetry(): void {
     if (this.#retry !== null) clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => void this.#run(), RETRY);
+    this.#retry = setTimeout(() => void this.#run(), RETRY_DELAY_MS);
   }
 }

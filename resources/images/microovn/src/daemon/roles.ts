@@ -22,14 +22,16 @@ const STAND_BYS = 3;
  * @param leader name of the member that leads the database
  */
 export function assignRoles(members: readonly Candidate[], leader: string): ReadonlyMap<string, Assignment> {
-  const known = members.filter((member) => member.role !== 'PENDING' || member.online);
-  const large = known.length >= VOTERS;
-  const voters = choose(known, large ? VOTERS : 1, ['voter', 'stand-by', 'spare', 'PENDING'], leader);
+  const eligible = members.filter((member) => member.role !== 'PENDING' || member.online);
+  const large = eligible.length >= VOTERS;
+  const voters = choose(eligible, large ? VOTERS : 1, ['voter', 'stand-by', 'spare', 'PENDING'], leader);
   // A member that lost its vote while it was away is a spare until it is back.
-  const rest = known.filter((member) => !voters.includes(member) && (member.online || member.role === 'stand-by'));
-  const standBys = choose(rest, large ? STAND_BYS : 0, ['stand-by', 'voter', 'spare', 'PENDING'], leader);
+  const nonVoters = eligible.filter(
+    (member) => !voters.includes(member) && (member.online || member.role === 'stand-by'),
+  );
+  const standBys = choose(nonVoters, large ? STAND_BYS : 0, ['stand-by', 'voter', 'spare', 'PENDING'], leader);
   return new Map(
-    known.map((member) => [
+    eligible.map((member) => [
       member.name,
       voters.includes(member) ? 'voter' : standBys.includes(member) ? 'stand-by' : 'spare',
     ]),

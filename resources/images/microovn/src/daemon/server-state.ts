@@ -13,21 +13,21 @@ export type ServerState = 'connected' | 'disconnected' | 'gone';
 
 /**
  * Reads the state of an ovsdb-server (`_Server.Database`, ovsdb-server(5)).
- * @param patience how long the server can wait for a majority before it responds, in ms
+ * @param waitMs how long the server may wait for a majority before it responds
  * @throws Error if it does not respond
  */
-export async function serverState(socketPath: string, database: string, patience = 0): Promise<ServerState> {
+export async function serverState(socketPath: string, database: string, waitMs = 0): Promise<ServerState> {
   const session = new JsonRpcSession(database, textStreamOf(await connectUnix(socketPath, 1000)), nodeTimers);
   try {
-    const own = { table: 'Database', where: [['name', '==', database]], columns: ['connected'] };
-    if (patience > 0) {
+    const databaseRow = { table: 'Database', where: [['name', '==', database]], columns: ['connected'] };
+    if (waitMs > 0) {
       // Without this, a server disconnects its clients when it joins (ovsdb-server(7)).
       await session.call('set_db_change_aware', [true], 2000);
-      const wait = { op: 'wait', ...own, until: '==', rows: [{ connected: true }], timeout: patience };
-      await session.call('transact', ['_Server', wait], patience + 2000);
+      const wait = { op: 'wait', ...databaseRow, until: '==', rows: [{ connected: true }], timeout: waitMs };
+      await session.call('transact', ['_Server', wait], waitMs + 2000);
     }
-    const answer = await session.call('transact', ['_Server', { op: 'select', ...own }], 2000);
-    const row = (answer as readonly { rows?: readonly { connected?: Json }[] }[])[0]?.rows?.[0];
+    const response = await session.call('transact', ['_Server', { op: 'select', ...databaseRow }], 2000);
+    const row = (response as readonly { rows?: readonly { connected?: Json }[] }[])[0]?.rows?.[0];
     return row === undefined ? 'gone' : row.connected === true ? 'connected' : 'disconnected';
   } finally {
     session.close();
@@ -35,17 +35,17 @@ export async function serverState(socketPath: string, database: string, patience
 }
 
 /** How long a server can wait for a majority before it responds, in ms. This saves repeated requests. */
-const PATIENCE = 250;
+const MAJORITY_WAIT_MS = 250;
 
-/** Waits until a server has this state. `limit` in milliseconds. */
-export async function untilServer(socketPath: string, database: string, state: ServerState, limit: number) {
+/** Waits until a server has this state. */
+export async function untilServer(socketPath: string, database: string, state: ServerState, timeoutMs: number) {
   const missing = new Error(`there is no socket ${socketPath}`);
-  await until(`${database} to be ${state}`, limit, async () => {
-    // A failed connection costs far more than this look, and the starting server needs the processor.
+  await until(`${database} to be ${state}`, timeoutMs, async () => {
+    // A failed connection costs far more than this check, and the starting server needs the CPU.
     if (!existsSync(socketPath)) throw missing;
-    const now = await serverState(socketPath, database, state === 'connected' ? PATIENCE : 0);
-    if (now === state) return true;
-    throw new Error(`it is ${now}`);
+    const currentState = await serverState(socketPath, database, state === 'connected' ? MAJORITY_WAIT_MS : 0);
+    if (currentState === state) return true;
+    throw new Error(`it is ${currentState}`);
   });
 }
 
@@ -56,20 +56,23 @@ export interface ServerSockets {
 }
 
 /** Time limit for the election of another leader, in ms. */
-const STEP_DOWN_LIMIT = 2000;
+const STEP_DOWN_TIMEOUT_MS = 2000;
 
 /**
- * Removes a server from the Raft cluster of its database, and waits until the others have confirmed it. A
- * leader steps down first. Otherwise it would send its request before there is a new leader, and repeat it only
- * after an election timer of 16 s (ovsdb/raft.c, raft_leave).
- * @param limit milliseconds
+ * Removes a server from the Raft cluster of its database, and waits until the others have confirmed it. A leader steps
+ * down first. Otherwise it would send its request before there is a new leader, and repeat it only after an election
+ * timer of 16 s (ovsdb/raft.c, raft_leave).
  */
-export async function leaveRaft({ control, socket }: ServerSockets, database: string, limit: number): Promise<void> {
-  if (leaderOf(await unixctl(control, 'cluster/status', [database])) === 'self') {
+export async function leaveRaft(
+  { control, socket }: ServerSockets,
+  database: string,
+  timeoutMs: number,
+): Promise<void> {
+  if (parseLeader(await unixctl(control, 'cluster/status', [database])) === 'self') {
     await stepDown(control, database).catch((error: unknown) => log(`${database}: ${wordsOf(error)}`));
   }
   await unixctl(control, 'cluster/leave', [database]);
-  await untilServer(socket, database, 'gone', limit);
+  await untilServer(socket, database, 'gone', timeoutMs);
 }
 
 /**
@@ -78,13 +81,13 @@ export async function leaveRaft({ control, socket }: ServerSockets, database: st
  */
 async function stepDown(control: string, database: string): Promise<void> {
   await unixctl(control, 'cluster/failure-test', ['transfer-leadership']);
-  await until('another leader', STEP_DOWN_LIMIT, async () => {
-    const leader = leaderOf(await unixctl(control, 'cluster/status', [database]));
+  await until('another leader', STEP_DOWN_TIMEOUT_MS, async () => {
+    const leader = parseLeader(await unixctl(control, 'cluster/status', [database]));
     return leader === 'self' || leader === 'unknown' ? null : true;
   });
 }
 
 /** First four digits of the leader's ID, `self` or `unknown`: line `Leader: …` of `cluster/status`. */
-function leaderOf(status: string): string {
+function parseLeader(status: string): string {
   return /^Leader: (\S+)/m.exec(status)?.[1] ?? 'unknown';
 }

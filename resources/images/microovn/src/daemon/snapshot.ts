@@ -56,11 +56,11 @@ export const configKey = {
 /** Columns that can have several elements. `update2` sends differences for them. */
 export const setColumns = { Member: ['services', 'planned', 'extensions'] } as const;
 
-/** Reads monitored tables. */
+/** Converts the monitored OVSDB tables into the contents of the cluster database. */
 export function snapshotOf(tables: Tables): Snapshot {
   const rows = (name: string): readonly Row[] => [...tables.table(name).values()];
   return {
-    members: [...tables.table('Member')].map(memberOf).sort((a, b) => a.position - b.position),
+    members: [...tables.table('Member')].map(readMember).sort((a, b) => a.position - b.position),
     tokens: rows('Token').map((row) => ({
       name: text(row['name']),
       secretHash: text(row['secret_hash']),
@@ -71,7 +71,7 @@ export function snapshotOf(tables: Tables): Snapshot {
   };
 }
 
-function memberOf([uuid, row]: readonly [string, Row]): Member {
+function readMember([uuid, row]: readonly [string, Row]): Member {
   const assignment = text(row['assignment']);
   return {
     uuid,
@@ -82,20 +82,20 @@ function memberOf([uuid, row]: readonly [string, Row]): Member {
     role: (text(row['role']) || 'PENDING') as MemberRole,
     assignment: assignment === '' ? null : (assignment as Assignment),
     leaving: row['leaving'] === true,
-    services: words(row['services']) as readonly Service[],
-    planned: words(row['planned']) as readonly Service[],
+    services: toStrings(row['services']) as readonly Service[],
+    planned: toStrings(row['planned']) as readonly Service[],
     position: number(row['position']),
     joined: number(row['joined']),
     started: number(row['started']),
     lastHeartbeat: number(row['last_heartbeat']),
     schemaInternal: number(row['schema_internal']),
     schemaExternal: number(row['schema_external']),
-    extensions: words(row['extensions']),
+    extensions: toStrings(row['extensions']),
     encapIp: text(row['encap_ip']),
   };
 }
 
-function words(value: Json | undefined): readonly string[] {
+function toStrings(value: Json | undefined): readonly string[] {
   return elements(value).map(String);
 }
 

@@ -85,8 +85,8 @@ function connected(socket: Socket, event: 'connect' | 'secureConnect', timeout: 
  * @throws LabError if the daemon refuses or does not respond
  */
 export async function unixctl(path: string, method: string, args: readonly string[], timeout = 5000): Promise<string> {
-  const answer = await callSocket(path, method, args, timeout);
-  return typeof answer === 'string' ? answer : JSON.stringify(answer);
+  const response = await callSocket(path, method, args, timeout);
+  return typeof response === 'string' ? response : JSON.stringify(response);
 }
 
 /** One JSON-RPC call on a connection of its own. `timeout` in milliseconds. */

@@ -29,12 +29,12 @@ export const units: readonly Unit[] = [
   'cluster',
 ];
 
-const SERVICES = '/etc/service';
+const SERVICES_FOLDER = '/etc/service';
 
 /** Starts units, now and whenever the node starts. Does not wait until they are ready. */
 export async function start(...names: readonly Unit[]): Promise<void> {
-  for (const name of names) rmSync(join(SERVICES, name, 'down'), { force: true });
-  await tell('up', names);
+  for (const name of names) rmSync(join(SERVICES_FOLDER, name, 'down'), { force: true });
+  await sendControl('up', names);
 }
 
 const dueRestarts = new Set<Unit>();
@@ -45,39 +45,42 @@ const dueRestarts = new Set<Unit>();
  */
 export async function restart(name: Unit): Promise<void> {
   if (dueRestarts.has(name)) return;
-  const delay = restartDelay(readFileSync(join(SERVICES, name, 'supervise', 'status')), Date.now());
-  if (delay === 0) return tell('term', [name]);
+  const delayMs = restartDelay(readFileSync(join(SERVICES_FOLDER, name, 'supervise', 'status')), Date.now());
+  if (delayMs === 0) return sendControl('term', [name]);
   dueRestarts.add(name);
   setTimeout(() => {
     dueRestarts.delete(name);
     restart(name).catch((error: unknown) => log(`restart of ${name}: ${wordsOf(error)}`));
-  }, delay);
+  }, delayMs);
 }
 
 /** Does not restart a running unit after it has ended. */
 export async function once(name: Unit): Promise<void> {
-  await tell('once', [name]);
+  await sendControl('once', [name]);
 }
 
 /** Stops units (kills them after 7 s), and does not start them with the node any more. */
 export async function stop(...names: readonly Unit[]): Promise<void> {
-  for (const name of names) writeFileSync(join(SERVICES, name, 'down'), '');
-  await run('sv', ['force-stop', ...names.map((name) => join(SERVICES, name))], 15_000);
+  for (const name of names) writeFileSync(join(SERVICES_FOLDER, name, 'down'), '');
+  await run('sv', ['force-stop', ...names.map((name) => join(SERVICES_FOLDER, name))], 15_000);
 }
 
 /** Whether a unit starts with the node. */
 export function isEnabled(name: Unit): boolean {
-  return !existsSync(join(SERVICES, name, 'down'));
+  return !existsSync(join(SERVICES_FOLDER, name, 'down'));
 }
 
 /** The letters that `sv` writes to `supervise/control` (runsv(8)). Writing them directly saves a process. */
 const letters = { up: 'u', term: 't', once: 'o' } as const;
 
-async function tell(verb: keyof typeof letters, names: readonly Unit[]): Promise<void> {
+async function sendControl(verb: keyof typeof letters, names: readonly Unit[]): Promise<void> {
   for (const name of names) {
     // Right after the node has started, the supervisor of a service may not be ready.
     await until(`runit to supervise ${name}`, 5000, async () => {
-      const control = openSync(join(SERVICES, name, 'supervise', 'control'), constants.O_WRONLY | constants.O_NONBLOCK);
+      const control = openSync(
+        join(SERVICES_FOLDER, name, 'supervise', 'control'),
+        constants.O_WRONLY | constants.O_NONBLOCK,
+      );
       try {
         writeSync(control, letters[verb]);
       } finally {

@@ -27,18 +27,19 @@ export function encodeToken(token: JoinToken): string {
 }
 
 /**
- * @throws Refusal 400 with the message of Go's base64 or JSON decoder, as in MicroOVN. Valid JSON that is not a
- * token has our own message
+ * Decodes a join token.
+ * @throws DaemonApiError 400 with the message of Go's base64 or JSON decoder, as in MicroOVN. Valid JSON that is not a
+ *   token gets Quorate's own message
  */
 export function decodeToken(text: string): JoinToken {
-  const bad = base64Defect(text);
+  const bad = findBase64ErrorOffset(text);
   if (bad !== null) throw new Refusal(400, `illegal base64 data at input byte ${bad}`);
   const json = Buffer.from(text, 'base64').toString('utf8');
   let value: unknown;
   try {
     value = JSON.parse(json);
   } catch {
-    throw new Refusal(400, jsonDefect(json));
+    throw new Refusal(400, describeJsonError(json));
   }
   if (!isToken(value)) throw new Refusal(400, 'The join token lacks a secret, a fingerprint or join addresses');
   return value;
@@ -57,7 +58,7 @@ function isToken(value: unknown): value is JoinToken {
  * is missing. Line ends are ignored.
  * @see https://github.com/golang/go/blob/master/src/encoding/base64/base64.go decodeQuantum
  */
-function base64Defect(text: string): number | null {
+function findBase64ErrorOffset(text: string): number | null {
   const bytes = [...Buffer.from(text)].map((code, at) => ({ char: String.fromCharCode(code), at }));
   const shown = bytes.filter(({ char }) => char !== '\n' && char !== '\r');
   const wrong = shown.findIndex(({ char }) => !/[A-Za-z0-9+/]/.test(char));
@@ -74,7 +75,7 @@ function base64Defect(text: string): number | null {
 }
 
 /** Go's message for the two common cases: an invalid first character, and text that ends too early. */
-function jsonDefect(json: string): string {
+function describeJsonError(json: string): string {
   const first = json.trimStart()[0];
   if (first === undefined) return 'unexpected end of JSON input';
   if (!/[{["\-0-9tfn]/.test(first)) return `invalid character '${first}' looking for beginning of value`;

@@ -15,18 +15,18 @@ export const TYPED_COMMAND = '/command';
 export async function runTypedCommand(request: IncomingMessage, response: ServerResponse): Promise<void> {
   let [code, stdout, stderr] = [1, '', ''];
   try {
-    const words = (await textOf(request)).split('\0').slice(0, -1);
+    const argv = (await readText(request)).split('\0').slice(0, -1);
     const out = (text: string) => void (stdout += text);
     const err = (text: string) => void (stderr += text);
-    code = await dispatch(program, words, { ...processSurroundings(), out, err });
+    code = await dispatch(program, argv, { ...processSurroundings(), out, err });
   } catch (error) {
     stderr += `Error: ${wordsOf(error)}\n`;
   }
-  const answer = Buffer.from(`${code} ${Buffer.byteLength(stdout)}\n${stdout}${stderr}`);
-  response.writeHead(200, { 'content-length': answer.length, connection: 'close' }).end(answer);
+  const body = Buffer.from(`${code} ${Buffer.byteLength(stdout)}\n${stdout}${stderr}`);
+  response.writeHead(200, { 'content-length': body.length, connection: 'close' }).end(body);
 }
 
-async function textOf(request: IncomingMessage): Promise<string> {
+async function readText(request: IncomingMessage): Promise<string> {
   request.setEncoding('utf8');
   let text = '';
   for await (const piece of request) text += String(piece);

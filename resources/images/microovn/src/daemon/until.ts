@@ -1,20 +1,19 @@
 /**
- * Calls `probe` until it does not return `null`, with increasing pauses of 10 to 60 ms.
- * @param limit milliseconds
- * @throws Error `<what> within <limit> s: <last error of probe>`
+ * Polls `probe` until it returns something other than `null`, with increasing delays of 10 to 60 ms.
+ * @throws Error `<what> within <timeout> s: <last error of probe>`
  */
-export async function until<T>(what: string, limit: number, probe: () => Promise<T | null>): Promise<T> {
-  const end = Date.now() + limit;
-  let last = 'not yet';
-  for (let pause = 10; ; pause = Math.min(pause * 1.2, 60)) {
+export async function until<T>(what: string, timeoutMs: number, probe: () => Promise<T | null>): Promise<T> {
+  const deadlineAt = Date.now() + timeoutMs;
+  let lastError = 'not yet';
+  for (let delayMs = 10; ; delayMs = Math.min(delayMs * 1.2, 60)) {
     try {
       const value = await probe();
       if (value !== null) return value;
     } catch (error) {
-      last = error instanceof Error ? error.message : String(error);
+      lastError = error instanceof Error ? error.message : String(error);
     }
-    if (Date.now() + pause > end) throw new Error(`${what} within ${limit / 1000} s: ${last}`);
-    await new Promise((resolve) => setTimeout(resolve, pause));
+    if (Date.now() + delayMs > deadlineAt) throw new Error(`${what} within ${timeoutMs / 1000} s: ${lastError}`);
+    await new Promise((resolve) => setTimeout(resolve, delayMs));
   }
 }
 

@@ -70,7 +70,10 @@ interface Issuer {
 const issuers = new WeakMap<KeyPair, Issuer>();
 
 function loadIssuer(pair: KeyPair): Issuer {
-  const issuer = issuers.get(pair) ?? { signer: createPrivateKey(pair.key), issuerName: subjectOf(pair.certificate) };
+  const issuer = issuers.get(pair) ?? {
+    signer: createPrivateKey(pair.key),
+    issuerName: readEncodedSubject(pair.certificate),
+  };
   issuers.set(pair, issuer);
   return issuer;
 }
@@ -124,7 +127,7 @@ function signatureAlgorithm(key: KeyObject): { identifier: Uint8Array; digest: s
 }
 
 /** The encoded subject. The issuer name in a certificate must have exactly the same bytes. */
-function subjectOf(certificate: string): Uint8Array {
+function readEncodedSubject(certificate: string): Uint8Array {
   const [outer] = elementsOf(new X509Certificate(certificate).raw);
   const [body] = elementsOf(outer?.contents ?? Buffer.alloc(0));
   const subject = elementsOf(body?.contents ?? Buffer.alloc(0))[5];
@@ -152,7 +155,7 @@ export function fingerprint(certificate: string | X509Certificate): string {
 }
 
 /**
- * Why a pair cannot be used as a CA, or null.
+ * Returns why a pair cannot be used as a CA, or null if it can.
  * @param pair PEM. The certificate can be followed by others
  */
 export function caDefect(pair: KeyPair): string | null {
