@@ -66,6 +66,8 @@ export function needsOf(lab: Judged): readonly Need[] {
 /** Returns a database's requirements on its own replicas, relaxed if it keeps running without a quorum. */
 function replicaRequirements({ database, tally }: TalliedDatabase): readonly Need[] {
   const requirements = databaseNeeds(database, tally);
+  // With `freezes` the quorum only matters for a failover (see `managerRequirements`); with `continues` one member is
+  // enough.
   const others = requirements.filter(({ cause }) => cause !== 'no-quorum');
   if (tally.state === 'unknown' || database.withoutQuorum === 'freezes') return others;
   if (database.withoutQuorum === undefined) return requirements;

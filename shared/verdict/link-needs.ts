@@ -127,6 +127,7 @@ export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[
     maybe: true,
   });
   return [
+    // While the leader runs, a node whose client reaches it must survive.
     ...(leaderReplica.reachedBy === undefined || (leaderReplica.reachedBy.length === 0 && database.outage !== undefined)
       ? []
       : [
@@ -138,6 +139,7 @@ export function reachNeeds(database: DatabaseView, tally: Tally): readonly Need[
             unless: leaderReplica.node,
           } as const,
         ]),
+    // Once the leader is lost, the same goes for each candidate that could succeed it.
     ...unreachableCandidates.map((one) => ({
       ...badSuccessor(one),
       among: one.reachedBy ?? [],

@@ -153,6 +153,7 @@ function isExplainedByCut(
   databases: readonly DatabaseView[],
   links: KnownLinks,
 ): boolean {
+  // An empty `peers` means the leader of any database, which the node may also reach as a client.
   const isConcerned = (one: DatabaseView) => peers?.length === 0 || id === undefined || one.id === id;
   return databases.some((database) => {
     const { replicas, traits } = database;

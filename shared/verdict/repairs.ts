@@ -109,6 +109,7 @@ function quorumRecoveryRepairs({ databases }: Judged, actions: Actions): readonl
   const survivors = voters.filter(({ kind }) => kind !== 'gone');
   const leads = (node: string) =>
     Number(databases.some(({ replicas }) => replicas.some((one) => one.node === node && one.kind === 'active')));
+  // Prefer the node that is the primary of a database, and then the one with the longest log.
   const [best] = survivors.toSorted((a, b) => leads(b.node) - leads(a.node) || (b.index ?? -1) - (a.index ?? -1));
   const { needed, voters: voterCount } = quorumOf(database);
   if (

@@ -124,6 +124,7 @@ function describeSplitBrainRisk(lab: Lab, database: DatabaseView, node: string, 
   if (hasVotes(database) || replica === undefined || returnsLeading(replica) === false) return null;
   const state = getNodeState(lab, node);
   const starts = method !== 'reconnect' && state !== 'paused';
+  // The action has no effect on the server's role if the node is not in the state that it reverses.
   const changesNothing =
     method === 'reconnect'
       ? state !== 'running' || replica.cut !== true || replica.kind === 'stopped'

@@ -83,7 +83,7 @@ export const upgradeAction = (versions: Versions): RecipeAction =>
 
 /**
  * Checks that the servers of a node can be restarted for an in-place upgrade.
- * @throws LabError 'input/invalid' if the node is not running; without `force`, also if another replica does not
+ * @throws LabError 'input/invalid' if the node is not running; without `force`, in addition if another replica does not
  *   respond, so that writes could stop
  */
 export function refuseRestart({ view, node, settings, again }: NodeActionRequest): void {
